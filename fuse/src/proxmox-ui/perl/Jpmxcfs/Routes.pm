@@ -344,6 +344,7 @@ for my $tab (
         takes => { %$takes, %CHANGE },
         code => sub {
             my %request = (user => user_for_everything(), change => 0 + $_[0]{change});
+            $request{guest} = 0 + $_[0]{vmid} if $_[0]{vmid};
             return Jpmxcfs::Daemon::ask({ request => 'tab-plan', announces => $_[1], %request });
         },
     );

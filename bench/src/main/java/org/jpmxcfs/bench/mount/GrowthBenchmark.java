@@ -120,7 +120,7 @@ public final class GrowthBenchmark implements Callable<Integer> {
         Set<String> audit = Set.of("Sys.Audit");
         TabUser auditor = new TabUser("root@pam", Map.of("/", audit, "/*", audit), Set.of());
         TabRequests.PlanWholeUndo request =
-                new TabRequests.PlanWholeUndo(auditor, node.daemon.appliedIndex(), false);
+                new TabRequests.PlanWholeUndo(auditor, 0, node.daemon.appliedIndex(), false);
         node.run(0, "history", "-n", "1", node.data);
         Polling.await(Duration.ofMinutes(2), () -> isAnswered(node, request));
         node.awaitIdle();

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.tab;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -247,7 +248,8 @@ final class AllowList {
                 file.guest(),
                 List.of(),
                 file.hasOtherLines() || !file.objects().isEmpty() || file.paths().size() > 1,
-                entries);
+                entries,
+                Map.of());
     }
 
     /** Whether the user may know that the file of a guest has changed. */

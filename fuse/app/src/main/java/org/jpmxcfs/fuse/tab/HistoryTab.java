@@ -237,7 +237,10 @@ public record HistoryTab(
         int count = 0;
         OptionalLong below = bounds.start().below();
         do {
-            ChangeQuery older = ChangeQuery.of(subject, filter(query, below)).includingRequests();
+            ChangeQuery older =
+                    ChangeQuery.of(subject, filter(query, below))
+                            .includingRequests()
+                            .includingMemberships();
             List<Change> batch = shown.view().newest(older, BATCH_CHANGES);
             for (int i = batch.size() - 1; i >= 0; i--) {
                 ChangeHead head = batch.get(i).head();
@@ -262,7 +265,7 @@ public record HistoryTab(
 
     /** The files, number and times of such changes may be hidden from the user. */
     private static boolean hasUnsearched(HistoryView view, Subject subject) throws IOException {
-        ChangeQuery ever = ChangeQuery.of(subject, ChangeFilter.ALL);
+        ChangeQuery ever = ChangeQuery.of(subject, ChangeFilter.ALL).includingMemberships();
         return view.unsearched(ever.ofKinds(Set.of(ObjectKind.values()))).isPresent();
     }
 
@@ -312,6 +315,14 @@ public record HistoryTab(
         Optional<String> obstacle = new UndoObstacle(user, allowed, view).of(change);
         if (obstacle.isPresent()) {
             return TabPlan.forShell(node, change, obstacle.get());
+        }
+        if (asked.guest() != 0
+                && view.membership(present(view, user, asked.guest()), change.head().number())
+                        == HistoryView.Membership.SHARED) {
+            return TabPlan.forShell(
+                    node,
+                    change,
+                    "it changed more than this guest's place in a job, pool or HA rule, and only the datacenter's tab shows all of it");
         }
         // Reasons and findings may name objects of any kind.
         String reason =

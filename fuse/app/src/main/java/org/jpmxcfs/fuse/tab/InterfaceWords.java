@@ -1,8 +1,5 @@
 package org.jpmxcfs.fuse.tab;
 
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,11 +12,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
-import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.HaRequest;
+import org.jpmxcfs.fuse.history.change.ReadableValue;
 import org.jpmxcfs.fuse.history.change.SettingWords;
 import org.jpmxcfs.fuse.history.change.SshKey;
 import org.jpmxcfs.fuse.history.change.ValueText;
@@ -115,7 +112,6 @@ final class InterfaceWords {
     /** Such as {@code VM 100 (web)}. */
     static String title(ChangedObject object) {
         ObjectKey key = object.key();
-        ChangedFile file = object.file();
         if (object.has(Event.SdnApplied.class)) {
             return "SDN";
         } else if (key.equals(HaRequest.WHOLE_HA)) {
@@ -123,8 +119,7 @@ final class InterfaceWords {
         } else if (EntryFile.at(key.name()).equals(Optional.of(EntryFile.SSH_KEYS))) {
             return "SSH Keys of root";
         }
-        boolean isNamed = key.kind().isGuest() || key.kind() == ObjectKind.GUEST_FIREWALL;
-        String name = file.guest().filter(_ -> isNamed).map(ChangedFile.Owner::name).orElse("");
+        String name = object.givenName();
         return title(key) + (name.isEmpty() ? "" : " (" + name + ")");
     }
 
@@ -242,8 +237,7 @@ final class InterfaceWords {
             case "content" -> CONTENTS.getOrDefault(item, item);
             case "sshkeys" -> SshKey.inLine(item).map(SshKey::toString).orElse(item);
             case "memory", "balloon", "swap" -> isNumber ? size(Long.parseLong(item)) : item;
-            case "expire" -> isNumber ? day(Long.parseLong(item)) : item;
-            default -> Escapes.readable(kind, setting.name(), item);
+            default -> ReadableValue.of(kind, setting.name(), item);
         };
     }
 
@@ -253,13 +247,6 @@ final class InterfaceWords {
 
     private static String size(long mib) {
         return mib > 0 && mib % MIB_PER_GIB == 0 ? mib / MIB_PER_GIB + " GiB" : mib + " MiB";
-    }
-
-    private static String day(long seconds) {
-        return seconds == 0
-                ? "never"
-                : LocalDate.ofInstant(Instant.ofEpochSecond(seconds), ZoneId.systemDefault())
-                        .toString();
     }
 
     /** Such as {@code in ACCEPT, Protocol tcp, D.Port 22}, by the columns of Proxmox's table. */

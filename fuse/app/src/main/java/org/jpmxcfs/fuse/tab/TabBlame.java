@@ -53,7 +53,8 @@ public record TabBlame(String source, List<Line> settings, List<Line> removed) {
         List<Line> present = new ArrayList<>();
         for (Blame blame : view.blame(subject)) {
             boolean isInOwnFile = blame.key().kind().isGuest() || blame.key().kind().isFirewall();
-            if (isSetting(blame) && (isInOwnFile || allowed.mayRead(blame.key()))) {
+            if (isSetting(blame)
+                    && (isInOwnFile || allowed.mayRead(blame.key(), view.lastIndex()))) {
                 present.add(line(blame, subject, allowed));
             }
         }
@@ -103,7 +104,9 @@ public record TabBlame(String source, List<Line> settings, List<Line> removed) {
         String name = blame.label(subject).strip();
         String value = "";
         TabChanges.Setting shown = TabChanges.Setting.plain(name, null, null);
-        if (!blame.isWhole()) {
+        if (blame.isUid()) {
+            value = blame.value();
+        } else if (!blame.isWhole()) {
             value = Disclosure.TAB.of(blame.key().kind(), blame.setting(), blame.value());
             ValueForm form = ValueForm.of(blame.key().kind(), blame.setting());
             shown =

@@ -34,9 +34,13 @@ public final class TabRequests {
             TabUser user, long guest, long change, List<String> only, boolean announces)
             implements Request<TabUndo> {}
 
-    /** Asks how the History tab can undo any other change. */
+    /**
+     * Asks how the History tab can undo any other change.
+     *
+     * @param guest the id of the guest whose tab asks; 0 for other tabs
+     */
     @JsonTypeName("tab-plan")
-    public record PlanWholeUndo(TabUser user, long change, boolean announces)
+    public record PlanWholeUndo(TabUser user, long guest, long change, boolean announces)
             implements Request<TabPlan> {}
 
     /** Says that a user has sent all requests of an announced undo. */

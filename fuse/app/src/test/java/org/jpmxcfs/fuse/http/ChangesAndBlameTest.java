@@ -56,6 +56,19 @@ class ChangesAndBlameTest {
     }
 
     @Test
+    void shouldListTheJobsOfAGuestAndMarkAChangeThatAlsoConcernsOthers() throws Exception {
+        write("jobs.cfg", "vzdump: nightly\n\tvmid 100\n");
+        write("jobs.cfg", "vzdump: nightly\n\tvmid 100,103,104\n");
+        write("jobs.cfg", "vzdump: nightly\n\tvmid 100,104\n");
+
+        JsonNode answer = client.json("/changes?about=db&limit=2");
+
+        assertEquals(List.of("vmid -103", "vmid +103"), answer.findValuesAsString("what"));
+        assertTrue(answer.at("/changes/0/shared").isMissingNode());
+        assertTrue(answer.at("/changes/1/shared").asBoolean());
+    }
+
+    @Test
     void shouldFilterByAListOfSettings() throws Exception {
         for (String subject : List.of("", "&guest=db")) {
             String list = ServedNode.encoded("memory, co*,");

@@ -35,6 +35,6 @@ final class TabAsks {
 
     /** For a plan that is not announced. */
     static TabRequests.PlanWholeUndo wholeUndo(TabUser user, long change) {
-        return new TabRequests.PlanWholeUndo(user, change, false);
+        return new TabRequests.PlanWholeUndo(user, 0, change, false);
     }
 }

@@ -262,7 +262,7 @@ class TabPlanTest {
         TabPlan preview = tab.plan(wholeUndo(OWNER, change));
         assertEquals(Optional.empty(), tab.tree().read(path));
 
-        assertEquals(preview, tab.plan(new TabRequests.PlanWholeUndo(OWNER, change, true)));
+        assertEquals(preview, tab.plan(new TabRequests.PlanWholeUndo(OWNER, 0, change, true)));
 
         UndoNote note =
                 StatusJson.find(tab.tree().read(path).orElseThrow(), UndoNote.class).orElseThrow();

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.cli.text.HistoryOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.TextTable;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.change.ReadableValue;
 import org.jpmxcfs.fuse.history.change.ValueText;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.Meanings;
@@ -22,7 +23,6 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
-import org.jpmxcfs.fuse.proxmox.objects.Escapes;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -133,7 +133,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
     }
 
     private static String valueOf(Blame one) {
-        return ValueText.WHOLE.of(Escapes.readable(one.key().kind(), one.setting(), one.value()));
+        return ValueText.WHOLE.of(ReadableValue.of(one.key().kind(), one.setting(), one.value()));
     }
 
     private static List<String> row(Blame one, Subject subject, String value) {

@@ -277,7 +277,8 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                 Scope.VALUES_AND_CLIENTS,
                 changes.isAll(),
                 kinds.stream().map(this::kindOf).collect(Collectors.toSet()),
-                /* withRequests= */ true);
+                /* withRequests= */ true,
+                /* withMemberships= */ true);
     }
 
     private boolean print(ChangeListing listing, ChangeQuery query) throws IOException {

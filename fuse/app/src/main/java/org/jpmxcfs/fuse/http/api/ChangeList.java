@@ -39,7 +39,8 @@ record ChangeList(ChangeQuery query, List<String> notes) {
                                 request.text("setting", ViewEndpoints.TEXT_LENGTH_MAX),
                                 request.text("search", ViewEndpoints.TEXT_LENGTH_MAX),
                                 false)
-                        .includingRequests();
+                        .includingRequests()
+                        .includingMemberships();
         Optional<String> word = request.text("about", ApiRequest.PATH_LENGTH_MAX);
         if (word.isEmpty()) {
             return new ChangeList(query, List.of());

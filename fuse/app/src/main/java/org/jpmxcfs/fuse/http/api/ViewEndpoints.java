@@ -70,6 +70,11 @@ record ViewEndpoints(ApiContext context) {
             if (!lines.isEmpty()) {
                 ObjectNode json =
                         ChangePage.withAuthor(ChangeJson.of(change, lines), change.head());
+                if (query.subject() instanceof Subject.OfGuest of
+                        && change.files().stream().allMatch(file -> file.guest().isEmpty())
+                        && view.membership(of.guest(), oldest) == HistoryView.Membership.SHARED) {
+                    json.put("shared", true);
+                }
                 chars += json.toString().length();
                 changes.add(ChangePage.withGap(json, change.head(), history));
             }
@@ -159,7 +164,8 @@ record ViewEndpoints(ApiContext context) {
         if (guest.isEmpty()) {
             throw Problem.of(
                     404,
-                    "no guest in the history has the id or name " + Printable.line(word.get()));
+                    "no guest in the history has the id, name or uid "
+                            + Printable.line(word.get()));
         }
         return Optional.of(new Subject.OfGuest(guest.get()));
     }

@@ -43,23 +43,34 @@ public final class ChangeWords {
 
     /** The lines of a change. There are none if it changed only locks, or nothing in the end. */
     public static List<Line> of(Change change) {
-        return lines(change, false);
+        return lines(change, false, OF_FILES);
     }
 
     /** The same, and a line for each file that {@link #of} says nothing about. */
     public static List<Line> withQuiet(Change change) {
-        return lines(change, true);
+        return lines(change, true, OF_FILES);
     }
 
     /** What {@link #of} says, else {@link #withQuiet}: for a change that must have some words. */
     public static List<Line> atLeastOne(Change change) {
-        List<Line> lines = of(change);
-        return lines.isEmpty() ? withQuiet(change) : lines;
+        return atLeastOne(change, OF_FILES);
     }
 
-    /** The same as one line for a message; of many objects, the first ones. */
+    private static List<Line> atLeastOne(Change change, Vocabulary vocabulary) {
+        List<Line> lines = lines(change, false, vocabulary);
+        return lines.isEmpty() ? lines(change, true, vocabulary) : lines;
+    }
+
+    /**
+     * The same as one line for syslog or a commit; of many objects, the first ones. It has times as
+     * they are stored, because a journal must give the same commits in each time zone.
+     */
     public static String inOneLine(Change change) {
-        return SettingWords.some(atLeastOne(change).stream().map(Line::toString).toList(), "; ");
+        return SettingWords.some(
+                atLeastOne(change, SettingWords::withoutDates).stream()
+                        .map(Line::toString)
+                        .toList(),
+                "; ");
     }
 
     /** A line for each object with all of its settings, for a change that was narrowed to a few. */
@@ -84,7 +95,11 @@ public final class ChangeWords {
 
     /** The line of one object of a change. */
     public static Line of(ChangeHead head, ChangedObject object) {
-        return new Line(object.label(), undoPrefix(head) + what(object, OF_FILES));
+        return of(head, object, OF_FILES);
+    }
+
+    private static Line of(ChangeHead head, ChangedObject object, Vocabulary vocabulary) {
+        return new Line(object.label(), undoPrefix(head) + what(object, vocabulary));
     }
 
     /** The same with other words for its settings, and with the label of an undo at the end. */
@@ -101,11 +116,11 @@ public final class ChangeWords {
         return head.undoLabel().map(label -> label + ": ").orElse("");
     }
 
-    private static List<Line> lines(Change change, boolean withQuiet) {
+    private static List<Line> lines(Change change, boolean withQuiet, Vocabulary vocabulary) {
         List<Line> lines = new ArrayList<>();
         for (ChangedObject object : change.objects()) {
             if (withQuiet || !object.isRoutine()) {
-                lines.add(of(change.head(), object));
+                lines.add(of(change.head(), object, vocabulary));
             }
         }
         if (change.head().takeover().isPresent() && (withQuiet || !lines.isEmpty())) {

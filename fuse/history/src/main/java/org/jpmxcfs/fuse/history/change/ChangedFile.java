@@ -3,11 +3,13 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.materializer.history.HaQueue;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -26,6 +28,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * @param hasOtherLines whether more than its objects may have changed: comments, or all of a file
  *     that has no objects or could not be read
  * @param entries of an {@link EntryFile}, those that changed; their values are masked
+ * @param aliases of those of its objects that have one, such as a multipath device
  */
 public record ChangedFile(
         Optional<String> pathBefore,
@@ -36,7 +39,8 @@ public record ChangedFile(
         Optional<Owner> guest,
         List<ObjectChange> objects,
         boolean hasOtherLines,
-        List<SettingChange> entries) {
+        List<SettingChange> entries,
+        Map<ObjectKey, String> aliases) {
 
     private static final Pattern CERTIFICATE =
             Pattern.compile("pve-root-ca\\.pem|nodes/[^/]+/pve(proxy)?-ssl\\.pem");
@@ -50,21 +54,24 @@ public record ChangedFile(
      *     setting as it is
      * @param inEffect the values that its new pending settings are to replace, with secrets masked
      * @param uid what the change did to its uid, which is no setting
+     * @param uids all that it has had, also before and after the change
      */
     public record Owner(
             long life,
             String name,
             Optional<String> parent,
             Map<String, String> inEffect,
-            Optional<Event.UidChanged> uid) {
+            Optional<Event.UidChanged> uid,
+            Set<String> uids) {
         public Owner(long life, String name, Optional<String> parent) {
-            this(life, name, parent, Map.of(), Optional.empty());
+            this(life, name, parent, Map.of(), Optional.empty(), Set.of());
         }
     }
 
     public ChangedFile {
         objects = List.copyOf(objects);
         entries = List.copyOf(entries);
+        aliases = Map.copyOf(aliases);
     }
 
     /** A file without entries. */
@@ -86,7 +93,8 @@ public record ChangedFile(
                 guest,
                 objects,
                 hasOtherLines,
-                List.of());
+                List.of(),
+                Map.of());
     }
 
     /** Whether it was created or deleted. */
@@ -150,7 +158,8 @@ public record ChangedFile(
                 guest,
                 shown,
                 hasOtherLines,
-                entries.stream().map(ChangedFile::withoutComment).toList());
+                entries.stream().map(ChangedFile::withoutComment).toList(),
+                aliases);
     }
 
     /** The comment of an SSH key is free text. */
@@ -170,7 +179,8 @@ public record ChangedFile(
                 guest,
                 objects,
                 hasOtherLines,
-                some);
+                some,
+                aliases);
     }
 
     /** This file with only some objects, and nothing else; empty if there are none. */
@@ -186,6 +196,8 @@ public record ChangedFile(
                                 isDirectory,
                                 guest,
                                 some,
-                                false));
+                                false,
+                                List.of(),
+                                aliases));
     }
 }

@@ -53,8 +53,14 @@ public record ChangedObject(
         if (has(Event.SdnApplied.class)) {
             return "sdn";
         }
-        boolean isNamed = key.kind().isGuest() || key.kind() == ObjectKind.GUEST_FIREWALL;
-        String name = file.guest().filter(_ -> isNamed).map(ChangedFile.Owner::name).orElse("");
-        return (key + " " + name).strip();
+        return (key + " " + givenName()).strip();
+    }
+
+    /** The name of a guest, or the alias of another object; empty if it has none. */
+    public String givenName() {
+        boolean isOfGuest = key.kind().isGuest() || key.kind() == ObjectKind.GUEST_FIREWALL;
+        return isOfGuest
+                ? file.guest().map(ChangedFile.Owner::name).orElse("")
+                : file.aliases().getOrDefault(key, "");
     }
 }

@@ -42,6 +42,9 @@ public record GuestLife(long life, GuestPath path, String name, List<Period> per
 
     public static final String NODE = "node";
 
+    /** The section under which {@code blame} lists a guest's uid, which is no setting. */
+    public static final String IDENTITY = "identity";
+
     public GuestLife {
         periods = List.copyOf(periods);
     }

@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.ChangeWords.Line;
-import org.jpmxcfs.fuse.proxmox.objects.Escapes;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
@@ -30,7 +30,7 @@ public final class RowSearch {
             changed cloned cloud-init cluster configuration converted created default deleted
             destroyed detached did directory disabled drive dropped enabled exist factor file
             firewall from granted group ha hash in its job joined kept key left login migrated more
-            moved newer not nothing objects of on parent part password pending place privilege proxmox
+            moved never newer not nothing objects of on parent part password pending place privilege proxmox
             reassigned regenerated removal removed renamed reordered request resized resource restore
             restored retired reverted revoked rights role rolled rule saved sdn second secret
             section set size snapshot source ssh stored taken template the then timeout to token tree two-factor
@@ -58,7 +58,7 @@ public final class RowSearch {
      * @param printed the texts of the row
      */
     public boolean finds(Byline by, ChangedObject object, Stream<String> printed) {
-        List<String> rest = missingIn(by, printed);
+        List<String> rest = missingIn(by, object, printed);
         return rest.isEmpty() || missing(rest, textsOf(object)).isEmpty();
     }
 
@@ -124,7 +124,8 @@ public final class RowSearch {
         boolean isListed = withQuiet || !object.isRoutine();
         Line row = ChangeWords.of(head, object);
         List<String> rest =
-                missingIn(by, Stream.of(row.object(), isListed ? row.what() : "", why(head)));
+                missingIn(
+                        by, object, Stream.of(row.object(), isListed ? row.what() : "", why(head)));
         if (rest.isEmpty()) {
             boolean isNamedFile =
                     object.sections().isEmpty()
@@ -173,9 +174,15 @@ public final class RowSearch {
         Stream<String> values =
                 Stream.concat(setting.added().stream(), setting.removed().stream())
                         .flatMap(it ->
-                                Stream.of(it, Escapes.readable(key.kind(), setting.name(), it)));
+                                Stream.of(it, ReadableValue.of(key.kind(), setting.name(), it)));
         return Stream.concat(
                 Stream.of(key.section(), key.isSnapshot() ? "" : setting.name()), values);
+    }
+
+    /** A guest's uid stands for its name, and counts only as a whole. */
+    private List<String> missingIn(Byline by, ChangedObject object, Stream<String> printed) {
+        Set<String> uids = object.file().guest().map(ChangedFile.Owner::uids).orElse(Set.of());
+        return missingIn(by, printed).stream().filter(word -> !uids.contains(word)).toList();
     }
 
     /** An ID counts only as a whole, since any short word is a part of some ID. */

@@ -28,14 +28,18 @@ public final class SettingWords {
     private static final int ITEMS_MAX = 8;
 
     /** A row counts the items of a long list, and only names a changed description. */
-    private static final SettingWords IN_ROW = new SettingWords(false);
+    private static final SettingWords IN_ROW = new SettingWords(false, true);
 
-    private static final SettingWords IN_FULL = new SettingWords(true);
+    private static final SettingWords IN_FULL = new SettingWords(true, true);
+
+    private static final SettingWords WITHOUT_DATES = new SettingWords(false, false);
 
     private final boolean isFull;
+    private final boolean withDates;
     private final ValueText values;
 
-    private SettingWords(boolean isFull) {
+    private SettingWords(boolean isFull, boolean withDates) {
+        this.withDates = withDates;
         this.isFull = isFull;
         this.values = isFull ? ValueText.WHOLE : ValueText.ROW;
     }
@@ -43,6 +47,12 @@ public final class SettingWords {
     /** The words for a setting whose secrets are masked, of an object that still exists. */
     public static String of(ObjectKey key, SettingChange setting) {
         return IN_ROW.of(
+                key.kind(), setting, defaultOf(key, setting.name(), UnaryOperator.identity()));
+    }
+
+    /** The same with times as they are stored, so that it does not depend on the time zone. */
+    static String withoutDates(ObjectKey key, SettingChange setting) {
+        return WITHOUT_DATES.of(
                 key.kind(), setting, defaultOf(key, setting.name(), UnaryOperator.identity()));
     }
 
@@ -54,8 +64,12 @@ public final class SettingWords {
 
     private String of(ObjectKind kind, SettingChange setting, Optional<String> ifAbsent) {
         String name = setting.name();
-        String before = Escapes.readable(kind, name, setting.before().orElse(""));
-        String after = Escapes.readable(kind, name, setting.after().orElse(""));
+        String before = ReadableValue.of(kind, name, setting.before().orElse(""));
+        String after = ReadableValue.of(kind, name, setting.after().orElse(""));
+        if (!withDates || before.equals(after)) { // two times may be on the same day
+            before = Escapes.readable(kind, name, setting.before().orElse(""));
+            after = Escapes.readable(kind, name, setting.after().orElse(""));
+        }
         String verb =
                 setting.before().isEmpty()
                         ? "set"
@@ -79,7 +93,10 @@ public final class SettingWords {
             return name + " " + options(KnownSettings.of(kind, name), before, after);
         }
         return whole(
-                name, setting.before().map(_ -> before), setting.after().map(_ -> after), ifAbsent);
+                name,
+                Optional.of(before).filter(_ -> setting.before().isPresent()),
+                Optional.of(after).filter(_ -> setting.after().isPresent()),
+                ifAbsent);
     }
 
     /** The words for a setting that went with its object, so that no default takes its place. */

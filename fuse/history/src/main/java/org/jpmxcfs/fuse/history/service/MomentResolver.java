@@ -130,7 +130,8 @@ public record MomentResolver(
             return true;
         }
         Subject subject = subjects.after(number);
-        ChangeQuery listed = ChangeQuery.of(subject, ChangeFilter.ALL).onlyChange(number);
+        ChangeQuery listed =
+                ChangeQuery.of(subject, ChangeFilter.ALL).includingMemberships().onlyChange(number);
         return !subject.path().isEmpty() && !history.newestChanges(listed, 1).isEmpty();
     }
 

@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.DependentObjects;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.change.SettingWords;
 import org.jpmxcfs.fuse.history.undo.plan.KeepPolicy;
 import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
 import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
@@ -161,6 +162,9 @@ final class SelectedChanges {
                             ? view.unabridged(change.head().number()).orElseThrow()
                             : expander.expand(change));
         }
+        if (selection.subject() instanceof Subject.OfGuest) {
+            noteMemberships(view, query, listed);
+        }
         if (selection.isOfPeriod()) {
             changes.replaceAll(change -> change.narrowed(SelectedChanges::unlessNewDirectory));
             changes.removeIf(SelectedChanges::onlyApplies);
@@ -170,6 +174,29 @@ final class SelectedChanges {
             notes.add(
                     "change %s is not selected, because it is of another user, guest or path"
                             .formatted(other.label()));
+        }
+    }
+
+    /** The guest's history lists them, but jobs, pools and rules are shared with other guests. */
+    private void noteMemberships(HistoryView view, ChangeQuery query, Map<Long, ChangeHead> listed)
+            throws IOException {
+        Set<Long> selected = new HashSet<>();
+        changes.forEach(change -> selected.add(change.head().number()));
+        List<String> left = new ArrayList<>();
+        view.forEach(
+                query.includingMemberships(),
+                change -> {
+                    ChangeHead head = change.head();
+                    if (!selected.contains(head.number()) && isWanted(head, listed)) {
+                        listed.remove(head.number());
+                        left.add(head.label());
+                    }
+                    return true;
+                });
+        if (!left.isEmpty()) {
+            notes.add(
+                    "the edits of its jobs, pools and HA rules are kept; undo them by their IDs: "
+                            + SettingWords.some(left.reversed(), " "));
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.legacy.EditSearch;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
@@ -83,6 +84,17 @@ public final class UndoPlanner {
             for (Change found : view.newest(query, 1)) {
                 part = Optional.of(view.expander(query).expand(found));
             }
+        }
+        if (part.isEmpty() && whole.isPresent() && subject instanceof Subject.OfGuest of) {
+            ChangeHead head = whole.get().head();
+            HistoryView.Membership membership = view.membership(of.guest(), head.number());
+            if (membership == HistoryView.Membership.SHARED) {
+                throw new RefusedException(
+                        "change %s has changed more than the place of %s in a job, pool or HA rule"
+                                .formatted(head.label(), subject.label()),
+                        "'jpmxcfs undo %s' undoes all of it".formatted(head.label()));
+            }
+            part = whole.filter(_ -> membership == HistoryView.Membership.EXCLUSIVE);
         }
         if (part.isEmpty() && subject instanceof Subject.OfPath) {
             part = ofJournal(subject.path(), number);

@@ -74,10 +74,17 @@ public record Blame(
         return setting.equals(ViewSchema.EXISTS);
     }
 
+    /** Whether it has the uid of a guest. */
+    public boolean isUid() {
+        return key.kind().isGuest() && key.section().equals(GuestLife.IDENTITY);
+    }
+
     /** The name of the setting, after as much as tells it from the others of a subject. */
     public String label(Subject subject) {
         String section = key.section();
-        boolean isObvious = List.of(GuestLife.LOCATION, "rules", "options").contains(section);
+        boolean isObvious =
+                List.of(GuestLife.LOCATION, GuestLife.IDENTITY, "rules", "options")
+                        .contains(section);
         String name = ((isObvious ? "" : section) + " " + setting).strip();
         if (key.kind() == ObjectKind.GUEST_FIREWALL && subject instanceof Subject.OfGuest) {
             return "firewall " + name;
@@ -158,7 +165,29 @@ public record Blame(
                 index,
                 subject instanceof Subject.OfObjects ? 1 : 0,
                 ObjectKey.PENDING);
+        if (subject instanceof Subject.OfGuest of) {
+            int place = (int) all.stream().filter(it -> it.key.equals(of.guest().key())).count();
+            ofUid(database, of.guest(), index).ifPresent(uid -> all.add(place, uid));
+        }
         return List.copyOf(all);
+    }
+
+    private static Optional<Blame> ofUid(DerivedDatabase database, GuestLife guest, long index)
+            throws IOException {
+        return database.first(
+                """
+                SELECT u.uid, s.change FROM uids u LEFT JOIN steps s ON s.entry = u.since
+                WHERE u.object = ?1 AND u.until > ?2 AND u.since <= ?2\
+                """,
+                row ->
+                        new Blame(
+                                guest.key().withSection(GuestLife.IDENTITY),
+                                "uid",
+                                row.text(1),
+                                new ChangeReader(database).head(row.number(2)),
+                                Optional.empty()),
+                guest.life(),
+                index);
     }
 
     /**

@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
  * @param withQuiet also changes that {@link ChangeWords#of} has no words for, such as of locks
  * @param kinds of objects; empty for all
  * @param withRequests also requests to HA, which are rows of a list but no versions of a subject
+ * @param withMemberships see {@link #includingMemberships}
  */
 public record ChangeQuery(
         Subject subject,
@@ -31,7 +32,8 @@ public record ChangeQuery(
         Scope scope,
         boolean withQuiet,
         Set<ObjectKind> kinds,
-        boolean withRequests) {
+        boolean withRequests,
+        boolean withMemberships) {
     /** Where a search looks. */
     public enum Scope {
         /** Rows and settings. */
@@ -47,17 +49,33 @@ public record ChangeQuery(
             Optional<String> setting,
             Optional<String> search,
             boolean withQuiet) {
-        this(subject, filter, setting, search, Scope.VALUES, withQuiet, Set.of(), false);
+        this(subject, filter, setting, search, Scope.VALUES, withQuiet, Set.of(), false, false);
     }
 
     public ChangeQuery ofKinds(Set<ObjectKind> only) {
         return new ChangeQuery(
-                subject, filter, setting, search, scope, withQuiet, only, withRequests);
+                subject,
+                filter,
+                setting,
+                search,
+                scope,
+                withQuiet,
+                only,
+                withRequests,
+                withMemberships);
     }
 
     public ChangeQuery searching(Optional<String> text, Scope where) {
         return new ChangeQuery(
-                subject, filter, setting, text, where, withQuiet, kinds, withRequests);
+                subject,
+                filter,
+                setting,
+                text,
+                where,
+                withQuiet,
+                kinds,
+                withRequests,
+                withMemberships);
     }
 
     /** The same for the change with a number, in place of its period. */
@@ -73,21 +91,56 @@ public record ChangeQuery(
     /** The same for another subject. */
     public ChangeQuery about(Subject other) {
         return new ChangeQuery(
-                other, filter, setting, search, scope, withQuiet, kinds, withRequests);
+                other,
+                filter,
+                setting,
+                search,
+                scope,
+                withQuiet,
+                kinds,
+                withRequests,
+                withMemberships);
     }
 
     public ChangeQuery withFilter(ChangeFilter other) {
         return new ChangeQuery(
-                subject, other, setting, search, scope, withQuiet, kinds, withRequests);
+                subject,
+                other,
+                setting,
+                search,
+                scope,
+                withQuiet,
+                kinds,
+                withRequests,
+                withMemberships);
     }
 
     /** The same with the changes that have no words. */
     public ChangeQuery includingQuiet() {
-        return new ChangeQuery(subject, filter, setting, search, scope, true, kinds, withRequests);
+        return new ChangeQuery(
+                subject,
+                filter,
+                setting,
+                search,
+                scope,
+                true,
+                kinds,
+                withRequests,
+                withMemberships);
     }
 
     public ChangeQuery includingRequests() {
-        return new ChangeQuery(subject, filter, setting, search, scope, withQuiet, kinds, true);
+        return new ChangeQuery(
+                subject, filter, setting, search, scope, withQuiet, kinds, true, withMemberships);
+    }
+
+    /**
+     * The same with the edits by which a guest joined or left a backup job, a pool or an HA rule.
+     * Their lists have only that guest, so they are for people to read, and not for an undo.
+     */
+    public ChangeQuery includingMemberships() {
+        return new ChangeQuery(
+                subject, filter, setting, search, scope, withQuiet, kinds, withRequests, true);
     }
 
     public static ChangeQuery of(Subject subject, ChangeFilter filter) {

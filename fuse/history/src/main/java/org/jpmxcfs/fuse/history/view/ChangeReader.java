@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -297,7 +298,26 @@ final class ChangeReader {
                 guest,
                 own,
                 to.hasOtherLines(),
-                isMoved ? List.of() : entries);
+                isMoved ? List.of() : entries,
+                aliases(own, from.first() - 1, to.last()));
+    }
+
+    /** A multipath device has its alias after the change; a removed one, its last alias. */
+    private Map<ObjectKey, String> aliases(
+            List<ObjectChange> objects, long indexBefore, long indexAfter) throws IOException {
+        Map<ObjectKey, String> aliases = new HashMap<>();
+        for (ObjectChange object : objects) {
+            ObjectKey key = object.key();
+            if (key.kind() == ObjectKind.MULTIPATH) {
+                long id =
+                        database.number(
+                                "SELECT id FROM objects WHERE name = ? AND kind = 'multipath'",
+                                key.name());
+                valueAt(id, "alias", object.effect() == Effect.REMOVED ? indexBefore : indexAfter)
+                        .ifPresent(alias -> aliases.put(key, alias));
+            }
+        }
+        return aliases;
     }
 
     private static boolean isOfEntries(ObjectChange object) {
@@ -309,7 +329,8 @@ final class ChangeReader {
         database.list(
                         """
                         SELECT p.path, f.first, f.last, f.was, f.now, s.path, f.guest, f.guest_name,
-                            f.has_other_lines, f.uid_was, f.uid_now
+                            f.has_other_lines, f.uid_was, f.uid_now,
+                            (SELECT group_concat(uid) FROM uids WHERE object = f.guest)
                         FROM files f JOIN paths p ON p.id = f.path LEFT JOIN paths s ON s.id = f.source
                         WHERE f.change = ? ORDER BY f.last, p.path\
                         """,
@@ -344,7 +365,8 @@ final class ChangeReader {
                         : Optional.empty(),
                 Map.of(),
                 Optional.of(new Event.UidChanged(uidBefore, uidAfter))
-                        .filter(_ -> !uidBefore.equals(uidAfter)));
+                        .filter(_ -> !uidBefore.equals(uidAfter)),
+                Set.copyOf(ValueForm.SET.itemsOf(Optional.ofNullable(file.text(12)))));
     }
 
     private Owner withValuesInEffect(Owner guest, List<ObjectChange> sections, long index)
@@ -358,11 +380,12 @@ final class ChangeReader {
                 }
             }
         }
-        return new Owner(guest.life(), guest.name(), guest.parent(), values, guest.uid());
+        return new Owner(
+                guest.life(), guest.name(), guest.parent(), values, guest.uid(), guest.uids());
     }
 
-    /** The value of a guest's setting after an entry. */
-    private Optional<String> valueAt(long life, String setting, long index) throws IOException {
+    /** The value of an object's setting after an entry. */
+    private Optional<String> valueAt(long object, String setting, long index) throws IOException {
         return database.first(
                 """
                 SELECT %s FROM keys k JOIN facts f ON f.key = k.id JOIN texts t ON t.id = f.value
@@ -371,7 +394,7 @@ final class ChangeReader {
                 """
                         .formatted(Texts.whole("t")),
                 row -> row.text(1),
-                life,
+                object,
                 index,
                 setting);
     }

@@ -71,10 +71,12 @@ final class ChangeSearch {
 
     /**
      * Selects the changes whose rows may print the pattern ?1 of a {@link RowSearch}. Beside what a
-     * change wrote, a row prints the name of its guest, the snapshot of a rollback, the value that
-     * a pending one is to replace, and the ID (?2) of a change that it undid or that has made an
-     * entry of user.cfg invalid. ?3 are the authors with the pattern, and ?4 those that print their
-     * node. ?5 is whether it may be a uid, or the checksum of a long value that was cut.
+     * change wrote, a row prints the name of its guest, the alias of a multipath device, the
+     * snapshot of a rollback, the value that a pending one is to replace, and the ID (?2) of a
+     * change that it undid or that has made an entry of user.cfg invalid. A guest's rows are also
+     * found by its uid. ?3 are the authors with the pattern, and ?4 those that print their node. ?5
+     * is whether it may be the checksum of a long value that was cut, and ?7 a part of the date of
+     * an expiry.
      */
     private static final String WITH_PATTERN =
             """
@@ -89,12 +91,17 @@ final class ChangeSearch {
                 CROSS JOIN keys k ON k.id = f.key
                 CROSS JOIN keys pending ON pending.name = k.name AND pending.section = 'pending'
                 CROSS JOIN edits e ON e.key = pending.id AND e.object = f.object
+            UNION ALL SELECT s.change FROM found CROSS JOIN facts f ON f.value = found.id
+                CROSS JOIN keys k ON k.id = f.key AND k.name = 'alias'
+                CROSS JOIN facts other ON other.object = f.object
+                CROSS JOIN steps s ON s.entry IN (other.since, other.until)
             UNION ALL %s o.kind || ' ' || o.name LIKE ?1
             UNION ALL SELECT change FROM edits WHERE key IN (
-                SELECT id FROM keys WHERE name LIKE ?1 OR section LIKE ?1)
+                SELECT id FROM keys WHERE name LIKE ?1 OR section LIKE ?1 OR (?7 AND name = 'expire'))
             UNION ALL SELECT change FROM files WHERE path IN (SELECT id FROM paths WHERE path LIKE ?1)
             UNION ALL %s
-            UNION ALL SELECT change FROM files WHERE ?5 AND (uid_was LIKE ?1 OR uid_now LIKE ?1)
+            UNION ALL SELECT own.change FROM uids u
+                CROSS JOIN files own ON own.guest = u.object AND own.guest != 0 WHERE u.uid LIKE ?1
             UNION ALL SELECT id FROM change_log WHERE client LIKE ?1 OR takeover LIKE ?1
                 OR (task != '' AND (task LIKE ?1 OR task GLOB 'undo *'))
                 OR author IN (SELECT value FROM json_each(?3))
@@ -119,6 +126,7 @@ final class ChangeSearch {
     private final ChangeQuery query;
     private final Optional<Pattern> setting;
     private final Optional<RowSearch> search;
+    private final Optional<Memberships> memberships; // if they are asked for
     private final List<String> conditions = new ArrayList<>();
     private final List<Object> values = new ArrayList<>();
     private final List<Period> periods = new ArrayList<>();
@@ -134,6 +142,10 @@ final class ChangeSearch {
                         ? Optional.empty()
                         : Optional.of(patternOf(query.setting().get()));
         this.search = query.search().map(RowSearch::new);
+        this.memberships =
+                query.withMemberships() && query.subject() instanceof Subject.OfGuest of
+                        ? Optional.of(new Memberships(database, of.guest()))
+                        : Optional.empty();
         selectSubject();
         selectSettings();
         selectAuthors();
@@ -226,6 +238,9 @@ final class ChangeSearch {
                 new ArrayList<>(List.of(isOfObjects ? Subject.OfPath.EVERYTHING : query.subject()));
         if (query.subject() instanceof Subject.OfGuest) {
             Subject.OfGuest.SHARED_FILES.forEach(file -> subjects.add(new Subject.OfPath(file)));
+            if (query.withMemberships()) {
+                Memberships.FILES.forEach(file -> subjects.add(new Subject.OfPath(file)));
+            }
         }
         for (Subject subject : subjects) {
             new ChangeSearch(database, ChangeQuery.of(subject, query.filter()))
@@ -281,10 +296,12 @@ final class ChangeSearch {
     }
 
     private Change read(ChangeReader from, ChangeHead head) throws IOException {
+        Set<ObjectKey> jobs =
+                memberships.isPresent() ? memberships.get().jobsJoinedOrLeft(head) : Set.of();
         return from.change(
                 head,
                 file -> mayBeWanted(head, file),
-                change -> searched(change.narrowed(file -> narrowed(head, file))),
+                change -> searched(change.narrowed(file -> narrowed(head, file, jobs))),
                 query.isBySetting());
     }
 
@@ -366,6 +383,16 @@ final class ChangeSearch {
                                 + GuestFinder.sharedParts(guest)
                                 + " AND s.entry BETWEEN ? AND ?");
                 Collections.addAll(own, period.firstIndex(), period.endIndex().orElse(OPEN));
+            }
+        }
+        if (memberships.isPresent()) {
+            for (GuestLife.Period period : guest.periods()) {
+                selects.add(Memberships.CHANGES);
+                Collections.addAll(
+                        own,
+                        guest.path().id(),
+                        period.firstIndex(),
+                        period.endIndex().orElse(OPEN));
             }
         }
         whereIdIn(String.join(" UNION ", selects), own.toArray());
@@ -463,7 +490,8 @@ final class ChangeSearch {
                                                         .isPresent())
                                 .toString(),
                         word.matches("[0-9a-f-]{8,}") ? 1 : 0,
-                        IDS_MAX);
+                        IDS_MAX,
+                        word.matches("[0-9-]+") ? 1 : 0);
         if (ids.size() < IDS_MAX) {
             whereIdIn("SELECT value FROM json_each(?)", ids.toString());
         }
@@ -612,6 +640,7 @@ final class ChangeSearch {
                             """
                             SELECT DISTINCT o.name FROM texts t CROSS JOIN facts f ON f.value = t.id
                             CROSS JOIN objects o ON o.id = f.object WHERE coalesce(t.text LIKE ?1, 1)
+                            UNION SELECT name FROM objects WHERE id IN (SELECT object FROM uids WHERE uid LIKE ?1)
                             UNION SELECT name FROM objects WHERE kind || ' ' || name LIKE ?1
                             UNION SELECT name FROM objects WHERE id IN (SELECT object FROM edits
                                 WHERE key IN (SELECT id FROM keys WHERE name LIKE ?1 OR section LIKE ?1))\
@@ -627,13 +656,14 @@ final class ChangeSearch {
         return periods.stream().anyMatch(period -> period.path().equals(path));
     }
 
-    private Optional<ChangedFile> narrowed(ChangeHead head, ChangedFile file) {
+    /** The jobs are those that a guest has joined or left by this change. */
+    private Optional<ChangedFile> narrowed(ChangeHead head, ChangedFile file, Set<ObjectKey> jobs) {
         if (file.isHaQueue() && !query.withRequests()) {
             return Optional.empty();
         }
         Optional<ChangedFile> part =
                 file.paths().stream().anyMatch(query.filter().path())
-                        ? ofSubject(head, file)
+                        ? ofSubject(head, file, jobs)
                         : Optional.empty();
         if (!query.kinds().isEmpty()) {
             part = part.flatMap(it -> only(head, it, key -> query.kinds().contains(key.kind())));
@@ -661,14 +691,14 @@ final class ChangeSearch {
                 file -> only(head, file, key -> found.contains(key.withSection(""))));
     }
 
-    private Optional<ChangedFile> ofSubject(ChangeHead head, ChangedFile file) {
+    private Optional<ChangedFile> ofSubject(
+            ChangeHead head, ChangedFile file, Set<ObjectKey> jobs) {
         if (query.subject() instanceof Subject.OfGuest of) {
             return file.isOf(of.guest())
                     ? Optional.of(file)
                     : file.withOnly(
                             file.objects().stream()
-                                    .filter(object ->
-                                            DependentObjects.belongsTo(of.guest().key(), object))
+                                    .flatMap(object -> partOf(of.guest(), object, jobs).stream())
                                     .toList());
         }
         if (query.subject() instanceof Subject.OfObjects of) {
@@ -687,6 +717,12 @@ final class ChangeSearch {
             }
         }
         return Optional.empty();
+    }
+
+    private Optional<ObjectChange> partOf(GuestLife guest, ObjectChange edit, Set<ObjectKey> jobs) {
+        return memberships.isPresent() && Memberships.haveGuests(edit.key().kind())
+                ? memberships.get().partOf(edit, jobs)
+                : Optional.of(edit).filter(_ -> DependentObjects.belongsTo(guest.key(), edit));
     }
 
     private static Optional<ChangedFile> only(

@@ -40,6 +40,11 @@ public final class GuestFinder {
             return this == EXACT ? word.equals(name) : word.equalsIgnoreCase(name);
         }
 
+        /** The same rule for SQLite. */
+        private String collation() {
+            return this == EXACT ? "BINARY" : "NOCASE";
+        }
+
         private boolean fits(String word, ObjectKey key) {
             if (this == WITHOUT_REALM) {
                 return key.kind() == ObjectKind.USER
@@ -60,8 +65,16 @@ public final class GuestFinder {
     private static final String LIVES =
             "SELECT id, path, guest_name FROM objects WHERE kind IN ('vm', 'ct') AND ";
 
-    /** A guest, and the entry since which it no longer has the id or name that was asked for. */
-    private record Called(GuestLife guest, long endIndex) {}
+    /**
+     * A guest that has had the id, name or uid that was asked for.
+     *
+     * @param endIndex the entry since which it no longer has that
+     * @param isCurrent whether that is its last name, or its uid at the moment that was asked for
+     */
+    private record Called(GuestLife guest, long endIndex, boolean isCurrent) {}
+
+    /** A row of the table {@code objects}, and the entry since which a word no longer fits it. */
+    private record Row(long id, ObjectKey key, String file, long endIndex) {}
 
     private final DerivedDatabase database;
 
@@ -107,7 +120,6 @@ public final class GuestFinder {
     }
 
     private List<Meaning> objects(String word, Match match) throws IOException {
-        record Row(long id, ObjectKey key, String file, long endIndex) {}
         List<Row> similar =
                 database.list(
                         """
@@ -139,6 +151,9 @@ public final class GuestFinder {
                 byOwner.computeIfAbsent(node, _ -> new ArrayList<>())
                         .add(new Row(0, node, GuestPath.NODES + node.name() + "/config", OPEN));
             }
+        }
+        for (Row row : withAlias(word, match)) {
+            byOwner.computeIfAbsent(row.key(), _ -> new ArrayList<>()).add(row);
         }
         // Each node has the storage "local", also if storage.cfg does not define it.
         for (String name : ObjectKind.STORAGE.builtIn()) {
@@ -178,6 +193,29 @@ public final class GuestFinder {
                 .toList();
     }
 
+    /** The multipath devices that have had an alias, which may follow the words of their rows. */
+    private List<Row> withAlias(String word, Match match) throws IOException {
+        List<Row> rows = new ArrayList<>();
+        database.visit(
+                """
+                SELECT o.id, o.name, o.path, f.until, t.text FROM objects o CROSS JOIN keys k
+                CROSS JOIN facts f ON f.object = o.id AND f.key = k.id
+                CROSS JOIN texts t ON t.id = f.value
+                WHERE o.path = ? AND k.section = '' AND k.name = 'alias' AND t.text IS NOT NULL\
+                """,
+                row -> {
+                    ObjectKey key = new ObjectKey(ObjectKind.MULTIPATH, row.text(2));
+                    String alias = row.text(5);
+                    if (match.fits(word, new ObjectKey(key.kind(), alias))
+                            || match.fits(word, key + " " + alias)) {
+                        rows.add(new Row(row.number(1), key, row.text(3), row.number(4)));
+                    }
+                    return true;
+                },
+                ObjectKind.MULTIPATH.sectionFile().orElseThrow());
+        return rows;
+    }
+
     /**
      * What a guest has had beside its configuration from one entry to another, such as {@code
      * firewall and permissions}; empty if nothing.
@@ -202,8 +240,8 @@ public final class GuestFinder {
     }
 
     /**
-     * The guest with an id or a name, which may be a former one. Of several, that which exists
-     * comes first, then the newest.
+     * The guest with an id, a name or a uid, which may be a former one. Of several, that which
+     * exists comes first, then the newest.
      *
      * @param index a moment of the past; a guest that existed then comes before all others
      * @throws UserException if several guests have the name now
@@ -229,19 +267,25 @@ public final class GuestFinder {
     private List<Called> called(String word, Match match, OptionalLong index) throws IOException {
         Matcher id = ID.matcher(word);
         List<Called> all = new ArrayList<>();
+        long moment = index.orElse(OPEN - 1);
         if (id.matches()) {
             for (GuestLife guest : withId(idOf(word).orElseThrow())) {
                 if (id.group("name") == null || match.fits(id.group("name"), guest.name())) {
-                    all.add(new Called(guest, guest.endIndex().orElse(OPEN)));
+                    all.add(
+                            new Called(
+                                    guest,
+                                    guest.endIndex().orElse(OPEN),
+                                    match.fits(word, guest.name())));
                 }
             }
         } else {
             all.addAll(everNamed(word, match));
+            if (all.isEmpty()) {
+                all.addAll(withUid(word, match, moment));
+            }
         }
-        long moment = index.orElse(OPEN - 1);
         List<Called> existing = all.stream().filter(it -> it.guest().existsAt(moment)).toList();
-        List<Called> named =
-                existing.stream().filter(it -> match.fits(word, it.guest().name())).toList();
+        List<Called> named = existing.stream().filter(Called::isCurrent).toList();
         List<Called> earlier =
                 all.stream().filter(it -> it.guest().firstIndex() <= moment).toList();
         return !named.isEmpty()
@@ -295,9 +339,23 @@ public final class GuestFinder {
                 WHERE o.kind IN ('vm', 'ct') AND k.section = '' AND k.name IN ('name', 'hostname')
                 AND t.text = ? COLLATE %s GROUP BY o.id ORDER BY o.until, o.id\
                 """
-                        .formatted(match == Match.EXACT ? "BINARY" : "NOCASE"),
-                row -> new Called(read(row), row.number(4)),
+                        .formatted(match.collation()),
+                row -> new Called(read(row), row.number(4), match.fits(name, row.text(3))),
                 name);
+    }
+
+    private List<Called> withUid(String uid, Match match, long moment) throws IOException {
+        return database.list(
+                """
+                SELECT o.id, o.path, o.guest_name, min(max(u.until), o.until) AS ended,
+                    max(u.since <= ?2 AND u.until > ?2)
+                FROM uids u CROSS JOIN objects o ON o.id = u.object
+                WHERE u.uid = ?1 COLLATE %s GROUP BY o.id ORDER BY ended, o.id\
+                """
+                        .formatted(match.collation()),
+                row -> new Called(read(row), row.number(4), row.flag(5)),
+                uid,
+                moment);
     }
 
     private GuestLife read(DerivedDatabase.Row row) throws IOException {

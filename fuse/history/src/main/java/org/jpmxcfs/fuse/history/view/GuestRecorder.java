@@ -294,7 +294,7 @@ final class GuestRecorder {
         if (continued.isPresent()) {
             facts.keepAuthors(life.id(), cause.entry());
         }
-        return named(life, file, after.get(key));
+        return named(life, file, after.get(key), cause);
     }
 
     private Life replacePlaceholder(Life placeholder, ObjectKey key, FileStep file, Cause cause)
@@ -304,6 +304,7 @@ final class GuestRecorder {
                 cause.change().orElseThrow().id,
                 placeholder.id());
         database.run("DELETE FROM facts WHERE object = ?", placeholder.id());
+        database.run("DELETE FROM uids WHERE object = ?", placeholder.id());
         database.run("DELETE FROM objects WHERE id = ?", placeholder.id());
         Life life = begin(key, file, cause);
         database.run(
@@ -319,7 +320,7 @@ final class GuestRecorder {
         Map<ObjectKey, ConfigObject> after = to.after().objects().orElse(before);
         record(life, before, after, cause.in(from).in(to));
         record(life, location(key, from), location(key, to), cause);
-        return named(life, to, after.get(key));
+        return named(life, to, after.get(key), cause);
     }
 
     private void end(Life life, ObjectKey key, FileStep file, Cause cause) throws IOException {
@@ -362,7 +363,8 @@ final class GuestRecorder {
      * A guest keeps its name while its file has none: Proxmox empties it before it deletes it. It
      * keeps its uid while an editor has emptied the file.
      */
-    private Life named(Life life, FileStep file, ConfigObject guest) throws IOException {
+    private Life named(Life life, FileStep file, ConfigObject guest, Cause cause)
+            throws IOException {
         String name = guest.guestName().orElse(life.name());
         GuestDefinition config = definition(file.after());
         String uid = config.text().isEmpty() ? life.uid() : config.uid().orElse("");
@@ -382,7 +384,19 @@ final class GuestRecorder {
                     uid,
                     life.id());
         }
+        if (!uid.equals(life.uid())) {
+            recordUid(next, cause.entry());
+        }
         return next;
+    }
+
+    private void recordUid(Life life, long entry) throws IOException {
+        database.run(
+                "UPDATE uids SET until = ? WHERE object = ? AND until = ?", entry, life.id(), OPEN);
+        if (!life.uid().isEmpty()) {
+            database.run(
+                    "INSERT INTO uids VALUES (?, ?, ?, ?)", life.id(), OPEN, entry, life.uid());
+        }
     }
 
     private boolean hasLostUid(Life life) throws IOException {

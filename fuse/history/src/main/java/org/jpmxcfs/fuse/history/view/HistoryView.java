@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.DependentObjects;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.past.ChangeName;
@@ -327,6 +328,36 @@ public final class HistoryView implements AutoCloseable {
         }
         Collections.reverse(changes);
         return changes;
+    }
+
+    /** How a change concerns a guest of which it has changed nothing but memberships. */
+    public enum Membership {
+        /** The change is of the guest itself, or does not concern it. */
+        NONE,
+        /** It has only put this guest into lists, or taken it out. */
+        EXCLUSIVE,
+        /** Its undo would also revert other settings, or the memberships of other guests. */
+        SHARED
+    }
+
+    /** See {@link ChangeQuery#includingMemberships}. */
+    public Membership membership(GuestLife guest, long number) throws IOException {
+        ChangeQuery own =
+                ChangeQuery.includingQuiet(new Subject.OfGuest(guest), ChangeFilter.ALL)
+                        .onlyChange(number);
+        if (!newest(own, 1).isEmpty() || newest(own.includingMemberships(), 1).isEmpty()) {
+            return Membership.NONE;
+        }
+        Predicate<ObjectChange> isOwn =
+                edit ->
+                        edit.effect() == ObjectChange.Effect.CHANGED
+                                && DependentObjects.belongsTo(guest.key(), edit);
+        boolean isExclusive =
+                change(number).orElseThrow().files().stream()
+                        .allMatch(file ->
+                                !file.objects().isEmpty()
+                                        && file.objects().stream().allMatch(isOwn));
+        return isExclusive ? Membership.EXCLUSIVE : Membership.SHARED;
     }
 
     /** A sentence on the changes that a search cannot look into; empty if there are none. */

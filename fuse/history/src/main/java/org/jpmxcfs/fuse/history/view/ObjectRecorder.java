@@ -102,6 +102,9 @@ final class ObjectRecorder {
                     id == 0 ? facts.insertObject(key, file.path(), cause) : id,
                     change,
                     cause.in(file));
+            if (cause.change().isPresent()) {
+                Memberships.record(database, change, cause.entry());
+            }
         }
     }
 }

@@ -16,7 +16,17 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
  */
 final class RollbackLog {
     private static final List<String> TABLES =
-            List.of("change_log", "steps", "gaps", "files", "objects", "facts", "edits", "defects");
+            List.of(
+                    "change_log",
+                    "steps",
+                    "gaps",
+                    "files",
+                    "objects",
+                    "facts",
+                    "edits",
+                    "uids",
+                    "memberships",
+                    "defects");
 
     /** A logged table. The columns of its primary key come first. */
     private record Table(String name, List<String> columns, int keyCount) {

@@ -85,6 +85,17 @@ final class ViewSchema {
                 old_set_by INTEGER, PRIMARY KEY (change, object, key)) WITHOUT ROWID;
             CREATE INDEX edits_by_key ON edits (key, object);
 
+            -- A guest has a uid after the entries from since to before until. It is no setting, and
+            -- the last one stays open when the guest is destroyed.
+            CREATE TABLE uids (
+                object INTEGER, until INTEGER, since INTEGER, uid TEXT,
+                PRIMARY KEY (object, until)) WITHOUT ROWID;
+
+            -- An entry that may have put the guest with an id into a job, pool or HA rule, or taken it
+            -- out; see Memberships.
+            CREATE TABLE memberships (
+                guest INTEGER, entry INTEGER, PRIMARY KEY (guest, entry)) WITHOUT ROWID;
+
             -- The code has failed on a file. Its objects are stale until its next step.
             CREATE TABLE defects (
                 entry INTEGER, path TEXT, is_stale INTEGER, PRIMARY KEY (entry, path)) WITHOUT ROWID;
@@ -99,12 +110,15 @@ final class ViewSchema {
                     "DELETE FROM files WHERE change <= ?1",
                     "DELETE FROM edits WHERE change <= ?1",
                     "DELETE FROM facts WHERE until <= ?1",
+                    "DELETE FROM uids WHERE until <= ?1",
+                    "DELETE FROM memberships WHERE entry <= ?1",
                     "DELETE FROM defects WHERE entry <= ?1 AND NOT is_stale",
                     "UPDATE state SET base = ?1");
 
     private static final List<String> UNUSED =
             List.of(
                     "DELETE FROM objects WHERE id NOT IN (SELECT object FROM facts)",
+                    "DELETE FROM uids WHERE object NOT IN (SELECT id FROM objects)",
                     Texts.DELETE_UNUSED,
                     "DELETE FROM keys WHERE id NOT IN (SELECT key FROM facts)",
                     "DELETE FROM authors WHERE id NOT IN (SELECT author FROM change_log)",

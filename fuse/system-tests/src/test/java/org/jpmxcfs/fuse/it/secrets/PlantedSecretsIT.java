@@ -356,7 +356,7 @@ class PlantedSecretsIT {
                         new TabRequests.PlanUndo(
                                         root, 100, indexes.get("GUEST_EDIT"), List.of(), false),
                                 "plainGuest1",
-                        new TabRequests.PlanWholeUndo(root, indexes.get("REALM_EDIT"), false),
+                        new TabRequests.PlanWholeUndo(root, 0, indexes.get("REALM_EDIT"), false),
                                 "client-key",
                         new TabRequests.ListFindings(root), "999",
                         new TabRequests.EndUndo("root@pam"), "Done");

@@ -6,12 +6,12 @@ import { listed } from './waiting.js';
 /**
  * What /blame tells, without snapshots.
  *
- * @param addressOf gives the URL of the changes of a setting
+ * @param addressOf gives the URL of the changes of a setting; a guest's uid is none, and leads to all changes
  */
 export function blameList({ guest, settings, removed }, addressOf) {
-  const row = ({ label, setting, value, lastValue, change }) => html`
+  const row = ({ label, section, setting, value, lastValue, change }) => html`
     <li class=${value === null ? 'removed' : ''}>
-      <a href=${addressOf(setting)}>
+      <a href=${addressOf(section === 'identity' ? undefined : setting)}>
         <b>${label}</b>
         <code>${value ?? html`(removed) <del>${lastValue}</del>`}</code>
         <span class="who">${change ? html`#${change.index} ${change.changeName}, ${momentOf(change)}, ${signature(change)}` : 'older than the history'}</span>

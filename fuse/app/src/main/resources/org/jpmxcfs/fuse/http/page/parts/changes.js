@@ -27,8 +27,13 @@ function changeRow(change) {
         <span class="summary">${gapText(change)}${change.summary.map(({ object, what }) => html`<span><b>${object}</b> ${what}</span>`)}</span>
         <span class="who">${signature(change)} #${change.index} ${change.changeName}</span>
       </a>
-      ${undoButton(change)}
+      ${change.shared ? wholeChangeLink(change) : undoButton(change)}
     </li>`;
+}
+
+/** A guest's row shows only its part of the edit of a job, pool or HA rule, and an undo would revert the rest, too. */
+function wholeChangeLink({ changeName }) {
+  return html`<a class="undo" href=${address('changes', '', { about: changeName })}>Whole change</a>`;
 }
 
 /** The difference of the one file of a change; of several, that of the tree. */
