@@ -195,7 +195,7 @@ final class SelectedChanges {
                 });
         if (!left.isEmpty()) {
             notes.add(
-                    "the edits of its jobs, pools and HA rules are kept; undo them by their IDs: "
+                    "the edits of its jobs, pools and HA rules are kept; 'jpmxcfs undo ID' reverts one as a whole: "
                             + SettingWords.some(left.reversed(), " "));
         }
     }

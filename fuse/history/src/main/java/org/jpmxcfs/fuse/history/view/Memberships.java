@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
@@ -81,7 +80,7 @@ final class Memberships {
             if (isCriterion(edit.key(), setting)) {
                 guests.add(ANY_GUEST);
             } else if (isList(edit.key(), setting)) {
-                Stream.concat(setting.added().stream(), setting.removed().stream())
+                cameOrWent(setting).stream()
                         .map(Memberships::idIn)
                         .filter(id -> id.matches("\\d{1,10}"))
                         .limit(ROWS_MAX + 1)
@@ -96,6 +95,16 @@ final class Memberships {
         for (long id : guests.size() > ROWS_MAX ? Set.of(ANY_GUEST) : guests) {
             database.run("INSERT OR IGNORE INTO memberships VALUES (?, ?)", id, entry);
         }
+    }
+
+    private static Set<String> cameOrWent(SettingChange list) {
+        Set<String> items = new HashSet<>(ValueForm.SET.itemsOf(list.before()));
+        for (String item : ValueForm.SET.itemsOf(list.after())) {
+            if (!items.remove(item)) {
+                items.add(item);
+            }
+        }
+        return items;
     }
 
     private static boolean isList(ObjectKey key, SettingChange setting) {
@@ -117,10 +126,10 @@ final class Memberships {
         List<EditedJob> edited =
                 database.list(
                         """
-                        SELECT DISTINCT o.id, o.name, f.first - 1, f.last FROM paths p
-                        CROSS JOIN files f ON f.path = p.id CROSS JOIN edits e ON e.change = f.change
-                        CROSS JOIN objects o ON o.id = e.object AND o.kind = 'job'
-                        WHERE p.path = ? AND f.change = ?\
+                        SELECT o.id, o.name, f.first - 1, f.last FROM paths p
+                        CROSS JOIN files f ON f.path = p.id CROSS JOIN objects o ON o.path = p.path
+                        WHERE p.path = ? AND f.change = ?
+                        AND EXISTS (SELECT 1 FROM edits WHERE change = f.change AND object = o.id)\
                         """,
                         row ->
                                 new EditedJob(

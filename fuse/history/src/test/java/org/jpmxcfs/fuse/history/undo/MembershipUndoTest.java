@@ -56,7 +56,7 @@ class MembershipUndoTest {
         assertEquals(job("100"), bench.text(JOBS));
         assertEquals(
                 List.of(
-                        "the edits of its jobs, pools and HA rules are kept; undo them by their IDs: "
+                        "the edits of its jobs, pools and HA rules are kept; 'jpmxcfs undo ID' reverts one as a whole: "
                                 + bench.label(edit)),
                 plan.notes());
     }
