@@ -76,7 +76,7 @@ class TabPlanTest {
                     user.cfg; group:g:bob@pve::~group:h:bob@pve::; group:g:bob@pve::; \
                         create /access/groups groupid=h, set /access/users/bob@pve groups=g,h
                     user.cfg; role:R:VM.Audit:; role:R:Sys.Modify,VM.Audit:; set /access/roles/R privs=VM.Audit
-                    user.cfg; token:bob@pve!t:0:1::; token:bob@pve!t:0:0:x:; set /access/users/bob@pve/token/t comment= privsep=1
+                    user.cfg; token:bob@pve!ci:0:1::; token:bob@pve!ci:0:0:x:; set /access/users/bob@pve/token/ci comment= privsep=1
                     datacenter.cfg; keyboard: de; language: en; set /cluster/options delete=language keyboard=de
                     firewall/100.fw; [RULES]~IN DROP; [RULES]~IN SSH(ACCEPT) -i net0~IN DROP; delete ./rules/0
                     firewall/100.fw; [RULES]~IN DROP~IN SSH(ACCEPT) # a; [RULES]~IN DROP; \
