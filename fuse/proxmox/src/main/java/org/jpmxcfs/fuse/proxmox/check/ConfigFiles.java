@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.proxmox.OptionsFile;
 import org.jpmxcfs.fuse.proxmox.References;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
@@ -51,7 +52,11 @@ final class ConfigFiles {
             Stream.of(
                             WITH_REFERENCES,
                             ObjectKind.sectionFiles(),
-                            List.of(DATACENTER, CorosyncConf.PATH, JsonReferences.ADDRESSES))
+                            List.of(
+                                    DATACENTER,
+                                    CorosyncConf.PATH,
+                                    JsonReferences.ADDRESSES,
+                                    SdnObjects.APPLIED))
                     .flatMap(List::stream)
                     .collect(Collectors.toUnmodifiableSet());
 

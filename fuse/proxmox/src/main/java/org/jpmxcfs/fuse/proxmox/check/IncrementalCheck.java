@@ -77,6 +77,7 @@ public final class IncrementalCheck {
                                     new ReferenceCheck(files).faults(),
                                     SettingsCheck.of(files),
                                     SubnetCheck.of(files),
+                                    SdnAccessCheck.of(files),
                                     GuestCheck.of(files, context),
                                     HaCheck.of(files, context),
                                     ClusterCheck.of(files, context, node),
