@@ -37,12 +37,14 @@ public record Trial(
      * @param restored the files that get their earlier content again, or are deleted
      * @param kept the changed paths that stay as they are, each with its reason
      * @param restoredByAuthor those of {@code restored} that each author had edited
+     * @param notes sentences about SDN
      */
     public record Outcome(
             long endMillis,
             List<String> restored,
             List<String> kept,
-            Map<String, List<String>> restoredByAuthor) {
+            Map<String, List<String>> restoredByAuthor,
+            List<String> notes) {
         /** The record must fit into one file of the tree. */
         private static final int FILES_PER_AUTHOR_MAX = 200;
 
@@ -51,9 +53,10 @@ public record Trial(
             kept = kept == null ? List.of() : List.copyOf(kept);
             restoredByAuthor =
                     restoredByAuthor == null ? Map.of() : new TreeMap<>(restoredByAuthor);
+            notes = notes == null ? List.of() : List.copyOf(notes);
         }
 
-        static Outcome of(long endMillis, List<TrialChange> files) {
+        static Outcome of(long endMillis, List<TrialChange> files, List<String> notes) {
             List<String> restored = new ArrayList<>();
             List<String> kept = new ArrayList<>();
             Map<String, List<String>> byAuthor = new TreeMap<>();
@@ -70,7 +73,7 @@ public record Trial(
                     }
                 }
             }
-            return new Outcome(endMillis, restored, kept, byAuthor);
+            return new Outcome(endMillis, restored, kept, byAuthor, notes);
         }
     }
 
@@ -112,6 +115,7 @@ public record Trial(
         if (!outcome.kept.isEmpty()) {
             lines.add("not reverted: " + String.join("; ", outcome.kept));
         }
+        lines.addAll(outcome.notes);
         if (!outcome.restored.isEmpty()) {
             lines.add(
                     "to bring back the edits of a file, run 'jpmxcfs undo ID FILE' with the ID of the revert from 'jpmxcfs history FILE'");

@@ -20,10 +20,13 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.ProxmoxText;
+import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.SdnAccess;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.fuse.trial.TrialFiles.Found;
 import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
 import org.jpmxcfs.log.model.Author;
@@ -423,7 +426,43 @@ public final class Trials {
                 LOG.warn("the authors of changes are not known, all are undone: {}", e.toString());
             }
         }
-        return Trial.Outcome.of(clock.millis(), covered(trial, changed, saved, edits, states));
+        List<TrialChange> covered = covered(trial, changed, saved, edits, states);
+        List<String> reverted =
+                covered.stream().filter(TrialChange::reverted).map(TrialChange::path).toList();
+        List<String> notes = new ArrayList<>();
+        if (SdnRollback.isNeededFor(reverted)) {
+            SdnRollback rollback = new SdnRollback(files, saved, reverted);
+            notes.addAll(followSdn(trial, rollback, edits.startIndex()));
+        }
+        if (reverted.stream().anyMatch(SdnObjects::needsApply)) {
+            notes.add(SdnObjects.APPLY_NOTE);
+        }
+        return Trial.Outcome.of(clock.millis(), covered, notes);
+    }
+
+    /**
+     * Edits user.cfg before the outcome is stored, so that a member of any version can go on from
+     * there. Returns the notes for the outcome.
+     */
+    private List<String> followSdn(Trial trial, SdnRollback rollback, long startIndex)
+            throws IOException {
+        List<String> notes = new ArrayList<>();
+        try (OpenPast past = history.open()) {
+            rollback.readHistory(past, startIndex);
+        } catch (IOException e) {
+            notes.add(
+                    "permissions that an apply of SDN has dropped are not restored (%s); 'jpmxcfs history user.cfg' shows them"
+                            .formatted(FailureText.of(e)));
+        }
+        takeStep(
+                trial,
+                UserFile.PATH,
+                () -> {
+                    if (rollback.write()) {
+                        notes.add(SdnAccess.FOLLOW_NOTE);
+                    }
+                });
+        return notes;
     }
 
     /**
@@ -444,6 +483,9 @@ public final class Trials {
         MemberChanges members = memberChanges(saved);
         for (String path : edits.paths()) {
             Optional<String> reason = whyUncovered(path, trial);
+            if (path.equals(UserFile.PATH) && SdnRollback.isNeededFor(changed)) {
+                reason = reason.map(why -> why + "; but " + SdnAccess.FOLLOW_NOTE);
+            }
             if (reason.isPresent() && !members.covers(path) && isLasting(path, edits)) {
                 all.add(TrialChange.of(Names.toText(path), edits.authorsOf(path), reason));
             }
