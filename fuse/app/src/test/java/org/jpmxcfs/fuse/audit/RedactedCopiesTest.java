@@ -356,7 +356,7 @@ class RedactedCopiesTest {
         Author by = new Author(0, 0, ++pid, "jpmxcfs", "root", "undo 3 " + Names.ofText(password));
         byte[] wanted = Names.toBytes("#" + Names.ofText(password) + "\n");
         UndoNote.Intent intent = new UndoNote.Intent(GUEST, Optional.empty(), Optional.of(wanted));
-        UndoneChanges undone = new UndoneChanges(List.of(), 1);
+        UndoneChanges undone = new UndoneChanges(List.of(), 1, null);
         // The note has the request as JSON, in which each of its bytes is a character.
         String note =
                 UndoNote.of(by, undone, List.of(intent), Optional.empty())

@@ -88,7 +88,7 @@ public final class ChangeWords {
                 };
         String what =
                 object.sections().isEmpty()
-                        ? EventWords.of(object, OF_FILES)
+                        ? EventWords.of(head, object, OF_FILES)
                         : (event + EventWords.ofSettings(object)).replaceFirst("^(\\w+): $", "$1");
         return new Line(object.label(), undoPrefix(head) + what);
     }
@@ -99,17 +99,17 @@ public final class ChangeWords {
     }
 
     private static Line of(ChangeHead head, ChangedObject object, Vocabulary vocabulary) {
-        return new Line(object.label(), undoPrefix(head) + what(object, vocabulary));
+        return new Line(object.label(), undoPrefix(head) + what(head, object, vocabulary));
     }
 
     /** The same with other words for its settings, and with the label of an undo at the end. */
     public static Line withUndoLast(ChangeHead head, ChangedObject object, Vocabulary vocabulary) {
         String undo = head.undoLabel().map(label -> " (" + label + ")").orElse("");
-        return new Line(object.label(), what(object, vocabulary) + undo);
+        return new Line(object.label(), what(head, object, vocabulary) + undo);
     }
 
-    private static String what(ChangedObject object, Vocabulary vocabulary) {
-        return EventWords.of(object, vocabulary) + DependentObjects.words(object);
+    private static String what(ChangeHead head, ChangedObject object, Vocabulary vocabulary) {
+        return EventWords.of(head, object, vocabulary) + DependentObjects.words(object);
     }
 
     static String undoPrefix(ChangeHead head) {

@@ -34,19 +34,21 @@ final class EventWords {
 
     private final ChangedObject object;
     private final ChangeWords.Vocabulary vocabulary;
+    private final boolean isUndo;
 
-    private EventWords(ChangedObject object, ChangeWords.Vocabulary vocabulary) {
+    private EventWords(ChangedObject object, ChangeWords.Vocabulary vocabulary, boolean isUndo) {
+        this.isUndo = isUndo;
         this.object = object;
         this.vocabulary = vocabulary;
     }
 
     /** The text for an object. Bookkeeping is mentioned only if there is nothing else. */
-    static String of(ChangedObject object, ChangeWords.Vocabulary vocabulary) {
+    static String of(ChangeHead head, ChangedObject object, ChangeWords.Vocabulary vocabulary) {
         List<Event> events =
                 object.events().stream()
                         .filter(event -> !(event instanceof Event.Bookkeeping))
                         .toList();
-        EventWords words = new EventWords(object, vocabulary);
+        EventWords words = new EventWords(object, vocabulary, head.undo().isPresent());
         return joined(
                 (events.isEmpty() ? object.events() : events).stream().map(words::phrase).toList(),
                 SettingWords::some);
@@ -56,7 +58,8 @@ final class EventWords {
     static String ofSettings(ChangedObject object) {
         boolean isRemoved =
                 object.effect() == Effect.REMOVED || object.file().effect() == Effect.REMOVED;
-        return new EventWords(object, isRemoved ? SettingWords::ofRemoved : ChangeWords.OF_FILES)
+        return new EventWords(
+                        object, isRemoved ? SettingWords::ofRemoved : ChangeWords.OF_FILES, false)
                 .allSettings();
     }
 
@@ -241,7 +244,7 @@ final class EventWords {
         return switch (event.operation()) {
             case Event.Migrated(String from, String to) ->
                     Phrase.of("file moved " + from + " -> " + to);
-            case Event.Destroyed _ -> Phrase.of("file deleted");
+            case Event.Destroyed _ -> Phrase.of(isUndo ? "removed" : "file deleted");
             case Event.SnapshotTaken(String name) -> Phrase.of("section [" + name + "] added");
             case Event.SnapshotDeleted(String name) -> Phrase.of("section [" + name + "] removed");
             case Event.RolledBack(Optional<String> snapshot) ->

@@ -27,14 +27,14 @@ public final class RowSearch {
     private static final String OWN_WORDS =
             """
             0 1 a added alias all and applied at attached back backup being by certificate change
-            changed cloned cloud-init cluster configuration converted created default deleted
-            destroyed detached did directory disabled drive dropped enabled exist factor file
-            firewall from granted group ha hash in its job joined kept key left login migrated more
-            moved never newer not nothing objects of on parent part password pending place privilege proxmox
-            reassigned regenerated removal removed renamed reordered request resized resource restore
-            restored retired reverted revoked rights role rolled rule saved sdn second secret
-            section set size snapshot source ssh stored taken template the then timeout to token tree two-factor
-            uid undo unknown user version volume was with
+            changed changes cloned cloud-init cluster configuration converted created default
+            deleted destroyed detached did directory disabled drive dropped enabled exist factor
+            file firewall from granted group ha hash in its job joined kept key left login migrated
+            more moved never newer not nothing objects of on parent part password pending place
+            privilege proxmox reassigned regenerated removal removed renamed reordered request
+            resized resource restore restored retired reverted revoked rights role rolled rule saved
+            sdn second secret section set since size snapshot source ssh stored taken template the
+            then timeout to token tree two-factor uid undo unknown user version volume was with
             """;
 
     /**

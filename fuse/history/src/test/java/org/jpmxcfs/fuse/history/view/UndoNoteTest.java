@@ -87,7 +87,7 @@ class UndoNoteTest {
             UndoNote note =
                     UndoNote.of(
                             UNDO,
-                            new UndoneChanges(List.of(new ChangeName(1)), 1),
+                            new UndoneChanges(List.of(new ChangeName(1)), 1, null),
                             List.of(intent),
                             Optional.of(intent).filter(_ -> isRequested));
             story.later(UNDO.withoutApiUser())
