@@ -464,7 +464,7 @@
       const heading = `${icon(OBJECTS[kind]?.[0] ?? "file-o")}<span class="jpmxcfs-strong">${escaped(title)}</span>`;
       return `<p class="jpmxcfs-text">${heading}${verb}</p>${effectsHtml(settings, kind, action)}`;
     };
-    return plan.objects.map(objectHtml).join("");
+    return plan.objects.map(objectHtml).join("") + (plan.notes ?? []).map(sentence).map(paragraph).join("");
   }
 
   // --- CSV --------------------------------------------------------------------------------------

@@ -43,6 +43,7 @@ import org.jpmxcfs.fuse.tab.TabChanges.Setting;
  * @param command does the undo in a root shell; it is the only way if there are no steps
  * @param undone whether nothing is left to set back
  * @param reason why the tab cannot undo the change; empty if it has steps, or is undone
+ * @param notes sentences about the effect of the steps
  */
 public record TabPlan(
         String source,
@@ -50,7 +51,8 @@ public record TabPlan(
         List<Step> steps,
         String command,
         boolean undone,
-        String reason) {
+        String reason,
+        List<String> notes) {
     private static final String OTHER_OBJECT =
             "the undo would also edit an object that is not part of this change";
     private static final String HIDDEN =
@@ -72,11 +74,12 @@ public record TabPlan(
     }
 
     static TabPlan forShell(String source, Change change, String reason) {
-        return new TabPlan(source, List.of(), List.of(), commandFor(change), false, reason);
+        return new TabPlan(
+                source, List.of(), List.of(), commandFor(change), false, reason, List.of());
     }
 
     static TabPlan undone(String source, Change change) {
-        return new TabPlan(source, List.of(), List.of(), commandFor(change), true, "");
+        return new TabPlan(source, List.of(), List.of(), commandFor(change), true, "", List.of());
     }
 
     static String commandFor(Change change) {
@@ -143,7 +146,15 @@ public record TabPlan(
                                         .toList()));
             }
         }
-        return new TabPlan(source, edits, steps, commandFor(change), steps.isEmpty(), "");
+        // The other notes of an undo may name objects that the user may not see.
+        return new TabPlan(
+                source,
+                edits,
+                steps,
+                commandFor(change),
+                steps.isEmpty(),
+                "",
+                plan.files().notes());
     }
 
     /**

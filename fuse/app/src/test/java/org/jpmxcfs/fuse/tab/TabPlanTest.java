@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.history.undo.reversal.RequestPlanner.Call;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.fuse.history.view.JournalFollower;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -72,6 +73,11 @@ class TabPlanTest {
                         create /pools poolid=p, set /pools poolid=p vms=100, set /access/acl path=/pool/p propagate=1 roles=PVEAdmin users=bob@pve
                     user.cfg; pool:p::100::~pool:q::::; pool:p::::~pool:q::100::; \
                         set /pools delete=1 poolid=q vms=100, set /pools poolid=p vms=100
+                    user.cfg; pool:p::::vnet/z/v:; pool:p::::vnet/z/v:~acl:1:/:bob@pve:PVEAdmin:; \
+                        set /access/acl delete=1 path=/ roles=PVEAdmin users=bob@pve
+                    user.cfg; pool:p:::::; pool:p::::vnet/z/v:; set /pools delete=1 network=vnet/z/v poolid=p
+                    multipath.cfg; wwid: 36a~ alias a; wwid: 36a~ alias b; set /cluster/multipath/wwid/36a alias=a digest=FILE
+                    multipath.cfg; wwid: 36a~ alias a; ''; create /cluster/multipath/wwid alias=a wwid=36a
                     user.cfg; ''; pool:p::::; delete /pools poolid=p
                     user.cfg; group:g:bob@pve::~group:h:bob@pve::; group:g:bob@pve::; \
                         create /access/groups groupid=h, set /access/users/bob@pve groups=g,h
@@ -109,6 +115,13 @@ class TabPlanTest {
                 text(plan.steps().stream().map(TabPlan.Step::call).toList()));
         assertTrue(plan.steps().stream().noneMatch(step -> step.back().isEmpty()));
         assertEquals("", plan.reason());
+    }
+
+    @Test
+    void shouldSayThatSdnHasToBeApplied() throws IOException {
+        TabPlan plan = planOf("sdn/zones.cfg", "simple: z", "simple: z~ mtu 9000");
+
+        assertEquals(List.of(SdnObjects.APPLY_NOTE), plan.notes());
     }
 
     @ParameterizedTest

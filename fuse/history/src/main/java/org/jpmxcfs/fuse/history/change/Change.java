@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 
 /**
@@ -48,6 +49,12 @@ public record Change(
     /** This change with parts of its files in their place. */
     public Change withFiles(List<ChangedFile> parts) {
         return new Change(head, parts, reassignment, cleanups);
+    }
+
+    /** This change, in which some cleanups count as ordinary edits. */
+    public Change withCleanupsAsEdits(Predicate<Event.CleanedUp> isEdit) {
+        return new Change(
+                head, files, reassignment, cleanups.stream().filter(isEdit.negate()).toList());
     }
 
     /** This change for what leaves the node and cannot be redacted, such as a mail. */

@@ -8,6 +8,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.Retired;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 
 /**
@@ -58,6 +59,16 @@ public sealed interface Event {
         /** Why it was dropped, if it is known to be retired. */
         public Optional<Retired> retired() {
             return Retired.lostIn(dropped).stream().map(Retired.Loss::retired).findFirst();
+        }
+
+        /** Whether an apply of SDN has dropped it with its object. */
+        public boolean isOfSdn() {
+            return missing.filter(SdnObjects::isKey).isPresent();
+        }
+
+        /** No cause is known for an object that consists of several sections, as a route map. */
+        public boolean mayBeCausedBy(ChangeHead removal) {
+            return cause.isEmpty() || cause.equals(removal.name());
         }
 
         public boolean includes(SettingChange setting) {

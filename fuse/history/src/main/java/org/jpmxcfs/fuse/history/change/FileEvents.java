@@ -7,6 +7,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
@@ -17,7 +18,6 @@ import org.jpmxcfs.materializer.history.BackgroundPaths;
 final class FileEvents {
     static final String SECRET = "secret";
 
-    private static final String SDN_RUNNING = "sdn/.running-config";
     private static final String CA_SERIAL = "priv/pve-root-ca.srl";
 
     private final Change change;
@@ -74,7 +74,7 @@ final class FileEvents {
         SecretOwners.ofFile(file.path())
                 .map(owner -> object(owner, file, eventOfSecret(file)))
                 .ifPresent(objects::add);
-        if (file.path().equals(SDN_RUNNING)
+        if (file.path().equals(SdnObjects.APPLIED)
                 && file.effect() != Effect.REMOVED
                 && !change.head().isEdit()) {
             objects.add(object(keyOf(file), file, change.head().eventOf(new Event.SdnApplied())));

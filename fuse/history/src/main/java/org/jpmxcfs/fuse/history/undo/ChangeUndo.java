@@ -96,6 +96,10 @@ final class ChangeUndo {
         boolean is(Treatment treatment) {
             return verdict.treatment() == treatment;
         }
+
+        boolean isApply() {
+            return event.operation() instanceof Event.SdnApplied && is(Treatment.LEFT);
+        }
     }
 
     /** A setting that still has the value that the change gave it. */
@@ -206,10 +210,11 @@ final class ChangeUndo {
         return !entries.isEmpty() && entries.stream().allMatch(entry -> entry.is(Treatment.LEFT));
     }
 
-    /** A sentence for each file of state that stays. */
+    /** A sentence for each file of state that stays. The plan has its own note on SDN. */
     List<String> statesLeft() {
         return entries.stream()
                 .filter(entry -> entry.is(Treatment.LEFT) && states.contains(entry.object.file()))
+                .filter(entry -> !entry.isApply())
                 .map(entry -> entry.verdict.refusal().getMessage())
                 .distinct()
                 .toList();
@@ -360,6 +365,11 @@ final class ChangeUndo {
 
     /** Refuses a change for which nothing was planned, unless it is out of effect. */
     void requireUndone(Draft draft) throws IOException {
+        for (Entry entry : entries) {
+            if (entry.isApply()) {
+                check(entry, draft);
+            }
+        }
         Optional<Entry> left = entries.stream().filter(it -> it.is(Treatment.LEFT)).findFirst();
         if (left.isPresent()
                 && entries.stream()

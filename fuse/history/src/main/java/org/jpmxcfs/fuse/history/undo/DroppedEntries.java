@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -22,10 +23,13 @@ import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.NameUse;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SdnAccess;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 
 /**
  * Brings back, with an object, the entries of {@code user.cfg} that Proxmox dropped at a later save
- * only because the object was gone. The rest of that save stays.
+ * only because the object was gone. The rest of that save stays. The {@linkplain SdnAccess entries
+ * of a VNet} also follow it to its zone.
  *
  * @param removal the change that is undone
  * @param takenBack the numbers of the later changes that the draft is without
@@ -34,18 +38,41 @@ record DroppedEntries(ChangeUndo.Context context, ChangeHead removal, Set<Long> 
 
     /** Adds the entries of the objects that a draft has gained since an earlier one. */
     void restoreIn(Draft draft, Draft before) throws IOException {
+        Map<String, List<ObjectChange>> edits = draft.editsSince(before);
         Set<ObjectKey> returning =
-                draft.editsSince(before).getOrDefault(UserFile.PATH, List.of()).stream()
+                edits.getOrDefault(UserFile.PATH, List.of()).stream()
                         .filter(edit -> edit.effect() == ObjectChange.Effect.ADDED)
                         .map(ObjectChange::key)
                         .collect(Collectors.toCollection(HashSet::new));
+        if (edits.keySet().stream().noneMatch(SdnObjects::areDefinedIn)) {
+            restoreWith(returning, draft);
+            return;
+        }
+        SdnObjects former = SdnObjects.of(before::content);
+        SdnObjects next = SdnObjects.of(draft::content);
+        returning.addAll(next.without(former).keys());
+        restoreWith(returning, draft);
+        // While a draft lacks a VNet, its entries name the zone that was applied at this change.
+        SdnObjects applied = new SdnVersions(context, draft).appliedAt(removal.number());
+        draft.put(
+                UserFile.PATH,
+                SdnAccess.moved(
+                        draft.content(UserFile.PATH),
+                        applied.overlaidWith(former),
+                        applied.overlaidWith(next)));
+    }
+
+    private void restoreWith(Set<ObjectKey> returning, Draft draft) throws IOException {
         if (returning.isEmpty()) {
             return;
         }
         for (Change save : laterSaves()) {
+            long number = save.head().number();
+            boolean isReverted = context.selected().contains(number) && takenBack.contains(number);
             List<ObjectChange> dropped =
                     save.cleanups().stream()
-                            .filter(cleanup -> cleanup.cause().equals(removal.name()))
+                            .filter(cleanup -> !(isReverted && cleanup.isOfSdn()))
+                            .filter(cleanup -> cleanup.mayBeCausedBy(removal))
                             .filter(cleanup ->
                                     cleanup.missing().filter(returning::contains).isPresent())
                             .map(CleanedUp::dropped)
@@ -102,6 +129,7 @@ record DroppedEntries(ChangeUndo.Context context, ChangeHead removal, Set<Long> 
                 ObjectKey object = events.getFirst().object();
                 if (!events.getFirst().isCreation()
                         && use.mayMean(object)
+                        && !SdnObjects.isKey(object) // a VNet may return in another zone
                         && !returning.contains(object)) {
                     return Optional.of(object);
                 }

@@ -54,8 +54,9 @@ record FileUndo(
                     "edit the file by hand");
         }
         SideEffects sideEffects = new SideEffects(context.view(), change, file, later);
-        before = sideEffects.appliedTo(before, after, draft);
-        after = sideEffects.laterAppliedTo(after);
+        SdnVersions sdn = new SdnVersions(context, draft);
+        before = sdn.before(file, sideEffects.appliedTo(before, after, draft));
+        after = sdn.after(change, file, sideEffects.laterAppliedTo(after));
         Optional<GuestPath> from = file.pathBefore().map(GuestPath::parse);
         Optional<GuestPath> to = file.pathAfter().map(GuestPath::parse);
         try {

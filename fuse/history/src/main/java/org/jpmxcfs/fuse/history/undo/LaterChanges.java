@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,8 @@ import org.jpmxcfs.fuse.proxmox.objects.KeyedItems;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SdnAccess;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -91,7 +94,24 @@ final class LaterChanges {
                         return true;
                     });
         }
+        if (undone.objects().stream().anyMatch(SdnAccess::isTouchedBy)) {
+            removeAppliesOfSdn(view);
+        }
         all.sort(Comparator.comparingLong(later -> later.file().indexAfter()));
+    }
+
+    /** An apply decides nothing: it only lets entries of user.cfg follow their objects. */
+    private void removeAppliesOfSdn(HistoryView view) throws IOException {
+        Set<Long> applies = new HashSet<>();
+        view.forEach(
+                query(
+                        new Subject.OfPath(SdnObjects.APPLIED),
+                        SdnObjects.APPLIED,
+                        undone.indexAfter()),
+                apply -> applies.add(apply.head().number()));
+        all.removeIf(later ->
+                applies.contains(later.head().number())
+                        && later.edits().allMatch(SdnAccess::isTouchedBy));
     }
 
     /** Asks for all changes of a file after an entry. */

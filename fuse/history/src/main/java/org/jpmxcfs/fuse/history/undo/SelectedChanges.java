@@ -33,6 +33,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -56,6 +57,7 @@ final class SelectedChanges {
     private final Set<String> notes = new TreeSet<>();
     private final Set<String> unchanged = new HashSet<>(); // see fileOf
     private final Map<Long, Boolean> newGuests = new HashMap<>(); // see isNewGuest
+    private final boolean hasMatches;
 
     SelectedChanges(ChangeUndo.Context context, UndoSelection selection) throws IOException {
         this.selection = selection;
@@ -66,6 +68,7 @@ final class SelectedChanges {
         if (selection.isOfUser()) {
             withoutUser().ifPresent(notes::add);
         }
+        hasMatches = !changes.isEmpty();
         notes.addAll(removeStates(changes));
         context.load(changes);
         for (int i = 0; i < changes.size(); i++) {
@@ -79,6 +82,11 @@ final class SelectedChanges {
     /** Newest first. */
     List<Change> all() {
         return changes;
+    }
+
+    /** Whether any change has matched, even one of nothing but state. */
+    boolean hasMatches() {
+        return hasMatches;
     }
 
     /** Sentences about what is not selected. */
@@ -170,6 +178,7 @@ final class SelectedChanges {
             changes.removeIf(SelectedChanges::onlyApplies);
         }
         changes.removeIf(SelectedChanges::isRoutine);
+        changes.replaceAll(change -> change.withCleanupsAsEdits(this::followsSelectedDeletion));
         for (ChangeHead other : listed.values()) {
             notes.add(
                     "change %s is not selected, because it is of another user, guest or path"
@@ -198,6 +207,19 @@ final class SelectedChanges {
                     "the edits of its jobs, pools and HA rules are kept; 'jpmxcfs undo ID' reverts one as a whole: "
                             + SettingWords.some(left.reversed(), " "));
         }
+    }
+
+    /**
+     * Whether an apply of SDN has dropped an entry because of a selected change. The entry then
+     * returns in the order of the changes, since others may have edited it in between.
+     */
+    private boolean followsSelectedDeletion(Event.CleanedUp cleanup) {
+        return cleanup.isOfSdn()
+                && changes.stream()
+                        .filter(change -> cleanup.mayBeCausedBy(change.head()))
+                        .flatMap(change -> change.files().stream())
+                        .anyMatch(file ->
+                                !file.objects().isEmpty() && SdnObjects.areDefinedIn(file.path()));
     }
 
     /** A repeated undo of a user's changes must not take back the first one. */

@@ -127,7 +127,7 @@ final class SelectionUndo {
         }
         List<String> notes = new ArrayList<>(draft.notes());
         if (changes.isEmpty()) {
-            notes.add(UndoPlan.NO_MATCH);
+            notes.add(selected.hasMatches() ? UndoPlan.ONLY_STATE : UndoPlan.NO_MATCH);
         }
         RestoreAdvice advice =
                 new RestoreAdvice(context, selection.subject(), selected.startIndex(), changes);

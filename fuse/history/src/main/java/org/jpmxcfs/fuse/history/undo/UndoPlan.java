@@ -45,6 +45,10 @@ public record UndoPlan(
     public static final String NO_MATCH =
             "no change matches the selection; 'jpmxcfs history' lists all changes";
 
+    /** The note of a selection in which Proxmox has only kept its own records. */
+    static final String ONLY_STATE =
+            "the selected changes are only of runtime state, which an undo leaves as it is";
+
     /** A change that stays, with the reason and the remedy. */
     public record Skipped(ChangeHead change, RefusedException refusal) {
         public String reason() {

@@ -8,6 +8,7 @@ import java.util.Set;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.legacy.EditSearch;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
@@ -16,6 +17,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.ShellWord;
@@ -111,6 +113,10 @@ public final class UndoPlanner {
         }
         if (subject instanceof Subject.OfGuest) {
             return plan(whole.orElseThrow(), Optional.empty());
+        }
+        if (subject.path().equals(UserFile.PATH)) {
+            // Whoever has created an object of SDN again may want what an apply has dropped.
+            part = part.map(it -> it.withCleanupsAsEdits(Event.CleanedUp::isOfSdn));
         }
         if (subject instanceof Subject.OfObjects) {
             context.load(List.of(part.get()));

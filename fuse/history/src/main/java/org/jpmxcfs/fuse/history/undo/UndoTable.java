@@ -29,6 +29,12 @@ import org.jpmxcfs.log.model.TreePaths;
 record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean isState) {
     static final String OTHER_MEMBERS = "the change modified the membership of the cluster";
 
+    private static final Verdict SDN_APPLIED =
+            new Verdict(
+                    Treatment.LEFT,
+                    "the change applied the SDN configuration, and reverting the file would not reconfigure the network",
+                    "undo the changes of zones, VNets and subnets, then apply SDN again");
+
     Verdict verdictOn(Event event) {
         return switch (event) {
             case Event.Edited(ObjectChange section) -> reversing(section.settings());
@@ -140,11 +146,9 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
                     state();
             case Event.SecretChanged(String noun, Effect effect, _) ->
                     effect == Effect.ADDED ? Verdict.REVERSED : returningSecret(noun);
-            case Event.SdnApplied _ ->
-                    unlessNamed(
-                            "the change applied the SDN configuration, and reverting the file would not reconfigure the network",
-                            "undo the changes of zones, VNets and subnets instead");
-            case Event.NodeJoined _, Event.NodeLeft _ -> unlessNamed(OTHER_MEMBERS, "");
+            case Event.SdnApplied _ -> isNamed ? Verdict.REVERSED : SDN_APPLIED;
+            case Event.NodeJoined _, Event.NodeLeft _ ->
+                    isNamed ? Verdict.REVERSED : Verdict.refused(OTHER_MEMBERS, "");
 
             case Event.FileChanged file -> fileChanged(file);
             case Event.FileMoved _, Event.Unchanged _ -> Verdict.REVERSED;
@@ -184,10 +188,6 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
                 Treatment.LEFT,
                 path + " is runtime state that Proxmox maintains, and is not reverted",
                 "");
-    }
-
-    private Verdict unlessNamed(String reason, String remedy) {
-        return isNamed ? Verdict.REVERSED : Verdict.refused(reason, remedy);
     }
 
     private Verdict dataStay(String source) {

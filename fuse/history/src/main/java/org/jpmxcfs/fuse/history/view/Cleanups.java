@@ -20,6 +20,8 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.Retired;
+import org.jpmxcfs.fuse.proxmox.objects.SdnAccess;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
@@ -29,7 +31,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 /**
  * Finds what Proxmox dropped by itself: invalid entries of {@code user.cfg}, and what is {@link
  * Retired}. It ignores them when it reads a file, so they vanish with the next save, whoever asks
- * for that.
+ * for that. An apply of SDN drops the {@linkplain SdnAccess entries of deleted objects}.
  *
  * <p>A mistake from an edit by hand vanishes in the same way. It is found only on demand, because a
  * later undo is part of the evidence, and the words of a change must not depend on that.
@@ -51,7 +53,12 @@ final class Cleanups {
         List<CleanedUp> found = new ArrayList<>();
         for (ChangedFile file : files) {
             if (file.path().equals(UserFile.PATH)) {
-                found.addAll(new Cleanups(database, file).inUserFile());
+                Cleanups cleanups = new Cleanups(database, file);
+                found.addAll(cleanups.inUserFile());
+                if (head.undo().isEmpty()
+                        && files.stream().anyMatch(it -> it.path().equals(SdnObjects.APPLIED))) {
+                    found.addAll(cleanups.ofDeletedSdnObjects());
+                }
             } else if (head.undo().isEmpty()) { // an undo may send requests for several objects
                 found.addAll(retiredIn(file, head.by().isHa()));
             }
@@ -209,6 +216,36 @@ final class Cleanups {
             }
         }
         return found;
+    }
+
+    /** The permissions and the networks of pools that an apply of SDN has dropped. */
+    private List<CleanedUp> ofDeletedSdnObjects() throws IOException {
+        List<CleanedUp> found = new ArrayList<>();
+        for (ObjectChange edit : file.objects()) {
+            ObjectKey key = edit.key();
+            if (key.kind() == ObjectKind.PERMISSION) {
+                for (SettingChange grant : edit.settings()) {
+                    if (grant.after().isEmpty()) {
+                        forLackOfOwner(key.name().split(" ", 2)[0], key, grant)
+                                .ifPresent(found::add);
+                    }
+                }
+            } else if (edit.effect() == Effect.CHANGED && SdnAccess.isTouchedBy(edit)) {
+                SettingChange networks = edit.setting(SdnAccess.NETWORK).orElseThrow();
+                for (String network : networks.removed()) {
+                    SettingChange loss = networks.with(Optional.of(network), Optional.empty());
+                    forLackOfOwner(network, key, loss).ifPresent(found::add);
+                }
+            }
+        }
+        return found;
+    }
+
+    private Optional<CleanedUp> forLackOfOwner(String place, ObjectKey key, SettingChange loss)
+            throws IOException {
+        return forLackOf(
+                SdnAccess.ownerOf(place).map(SdnAccess.Owner::key).stream().toList(),
+                new ObjectChange(key, Effect.CHANGED, List.of(loss)));
     }
 
     private static boolean isOfRole(ObjectChange edit) {

@@ -26,6 +26,8 @@ import org.jpmxcfs.fuse.proxmox.TokenPolicy;
 import org.jpmxcfs.fuse.proxmox.UsedGuestIds;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.SdnAccess;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.TreePaths;
@@ -104,7 +106,36 @@ final class ActionPlanner {
             ClusterPort.obstacle(target, action.path(), action.present(), action.wanted())
                     .ifPresent(notes::add);
         }
+        if (all().stream().map(Action::path).anyMatch(SdnObjects::needsApply)) {
+            notes.add(SdnObjects.APPLY_NOTE);
+            // The API puts only an applied VNet into a pool.
+            if (all().stream().anyMatch(ActionPlanner::editsSdnAccess)) {
+                direct.add(UserFile.PATH);
+            }
+        }
         return new RestorationPlan(target, all(), direct, kept, notes);
+    }
+
+    private static boolean editsSdnAccess(Action action) {
+        return action.path().equals(UserFile.PATH)
+                && ObjectFile.changes(action.path(), action.present(), action.wanted()).stream()
+                        .anyMatch(SdnAccess::isTouchedBy);
+    }
+
+    /** The content that a file has after the actions so far. */
+    Optional<byte[]> planned(String path) throws IOException {
+        Optional<Action> action = actionOn(path);
+        return action.isPresent() ? action.get().wanted() : now.readIfFile(path);
+    }
+
+    /** Gives a file another content than the one that was planned for it. */
+    void revise(String path, Optional<byte[]> content) throws IOException {
+        actionOn(path).ifPresent(this::drop);
+        addVersion(path, content);
+    }
+
+    private Optional<Action> actionOn(String path) {
+        return all().stream().filter(action -> action.path().equals(path)).findFirst();
     }
 
     /** Deletions first, because a guest can only be restored if it is not configured elsewhere. */

@@ -18,8 +18,11 @@ import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
+import org.jpmxcfs.fuse.proxmox.objects.SdnAccess;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.model.TreePaths;
@@ -99,12 +102,32 @@ final class PastPlanner {
         if (subject instanceof Subject.OfGuest guest) {
             guests.restoreOtherParts(guest);
         }
+        followSdn();
         keepClusterPort();
         RestorationPlan plan = out.planRestore();
         if (plan.kept().containsKey(subject.path())) {
             throw new UserException("nothing was restored: " + plan.kept().get(subject.path()));
         }
         return plan;
+    }
+
+    /** Gives the objects of SDN their {@linkplain SdnAccess permissions and pool entries}. */
+    private void followSdn() throws IOException {
+        boolean restoresUsers = TreePaths.isWithin(UserFile.PATH, subject.path());
+        Optional<byte[]> planned = out.planned(UserFile.PATH);
+        Optional<byte[]> users = planned;
+        if (restoresUsers && !isExact) {
+            users =
+                    SdnAccess.moved(
+                            planned, SdnObjects.of(then::content), SdnObjects.of(out::planned));
+        } else if (!restoresUsers
+                && out.all().stream().map(Action::path).anyMatch(SdnObjects::areDefinedIn)) {
+            users = SdnAccess.following(now::readIfFile, then::content, out::planned, Set.of());
+        }
+        if (!Versions.isSame(users, planned)) {
+            out.revise(UserFile.PATH, users);
+            out.note(SdnAccess.FOLLOW_NOTE);
+        }
     }
 
     private void addPath(String path) throws IOException {
@@ -247,7 +270,11 @@ final class PastPlanner {
                         && history.hasOnlyEditsByHand(path, then.index()))) {
             return false;
         }
-        out.keep(path, "it is runtime state that Proxmox maintains", past.isEmpty());
+        if (path.equals(SdnObjects.APPLIED)) {
+            out.keep(path, "it is the applied configuration of SDN, which the next apply replaces");
+        } else {
+            out.keep(path, "it is runtime state that Proxmox maintains", past.isEmpty());
+        }
         return true;
     }
 

@@ -10,6 +10,8 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Step;
 import org.jpmxcfs.fuse.history.undo.reversal.ApiUpdate;
+import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /** Finds the requests of planned actions, and the order in which Proxmox accepts them. */
@@ -38,12 +40,19 @@ final class StepOrder {
         Set<String> prerequisites = new HashSet<>();
         steps.forEach(
                 step -> step.update().ifPresent(it -> prerequisites.addAll(it.prerequisites())));
-        steps.sort(Comparator.comparing(step -> phase(step, mayNameGuests, prerequisites)));
+        boolean writesSdn = actions.stream().map(Action::path).anyMatch(SdnObjects::areDefinedIn);
+        steps.sort(
+                Comparator.comparing(step ->
+                        writesSdn && isDirectWriteOfUsers(step)
+                                ? Phase.ACCESS
+                                : phase(step, mayNameGuests, prerequisites)));
         return steps;
     }
 
     /** Proxmox may refuse, so requests come before all writes that they do not depend on. */
     private enum Phase {
+        /** If the plan is interrupted, no object of SDN is back without its permissions. */
+        ACCESS,
         /** A pool, a job or HA accepts only guests that exist, and a subnet only such a VNet. */
         PREREQUISITE_FILES,
         PREREQUISITE_REQUESTS,
@@ -67,6 +76,10 @@ final class StepOrder {
                         || action.kind().displacesGuest()
                         || action.kind() == Kind.MAKE_DIRECTORY;
         return mayNameGuests && isNeeded ? Phase.PREREQUISITE_FILES : Phase.FILES;
+    }
+
+    private static boolean isDirectWriteOfUsers(Step step) {
+        return step.action().path().equals(UserFile.PATH) && step.update().isEmpty();
     }
 
     private static boolean isOfGuest(Step step) {

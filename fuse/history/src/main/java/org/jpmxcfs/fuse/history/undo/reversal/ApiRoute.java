@@ -56,6 +56,7 @@ record ApiRoute(
             datacenter     -   tab -   -      /cluster/options
             node           -   tab -   digest /nodes/{id}/config
             storage        -   all -   digest /storage/{id}
+            multipath      tab tab tab digest /cluster/multipath/wwid/{id} new:wwid={id}
             job            all all all -      /cluster/backup/{id} new:id={id}
             ha             all all -   digest /cluster/ha/resources/{type}:{id} new:sid={type}:{id}
             ha-rule        all all all digest /cluster/ha/rules/{id} new:rule={id} type={type}

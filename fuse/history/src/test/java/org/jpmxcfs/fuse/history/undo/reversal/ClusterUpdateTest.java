@@ -24,6 +24,8 @@ class ClusterUpdateTest {
                     user.cfg; group:g:::|acl:1:/:@g:NoAccess:|; group:g:::|; set /access/acl --delete=1 --groups=g --path=/ --roles=NoAccess
                     user.cfg; user:u@pve:1:0:|token:u@pve!tt:0:1::|; user:u@pve:1:0:|token:u@pve!tt:0:1::|acl:0:/vms:u@pve!tt:NoAccess:|; set /access/acl --path=/vms --propagate=0 --roles=NoAccess --tokens=u@pve!tt
                     user.cfg; pool:p::101::|pool:q::100::|; pool:p::100::|pool:q::101::|; set /pools --delete=1 --poolid=p --vms=101 + set /pools --delete=1 --poolid=q --vms=100 + set /pools --poolid=p --vms=100 + set /pools --poolid=q --vms=101
+                    user.cfg; pool:p::::vnet/z/a:|; pool:p::::vnet/z/b:|; set /pools --delete=1 --network=vnet/z/a --poolid=p + set /pools --network=vnet/z/b --poolid=p
+                    user.cfg; pool:p::::vnet/z/v:|pool:q::::|; pool:p::::vnet/z/v:|pool:q::100::|; set /pools --poolid=q --vms=100
                     user.cfg; pool:p:::::|; pool:p::100::|; set /pools --poolid=p --vms=100
                     user.cfg; |; pool:p:a%3A b::nas:|; create /pools --poolid=p + set /pools --comment=a: b --poolid=p + set /pools --poolid=p --storage=nas
                     storage.cfg; dir: aa|>content iso|>disable|; dir: aa|>content iso,backup|; set /storage/aa --content=backup,iso --delete=disable
@@ -58,8 +60,6 @@ class ClusterUpdateTest {
                     a permission with its user; user.cfg; |; user:u@pve:1:0::::::|acl:1:/:u@pve:NoAccess:|
                     a permission that Proxmox ignores; user.cfg; acl:1:/:nobody@pve:NoAccess:|; |
                     a guest that Proxmox ignores; user.cfg; pool:p::100::|pool:q::100::|; pool:p::100::|pool:q::::|
-                    a network, which an older API refuses; user.cfg; pool:p:::::|; pool:p::::vnet/z/v:|
-                    a network that an older save drops; user.cfg; pool:p::::vnet/z/v:|pool:q::::|; pool:p::::vnet/z/v:|pool:q::100::|
                     an extra field of a permission; user.cfg; |; acl:1:/:root@pam:NoAccess:later:|
                     a removed pool; user.cfg; pool:p::::|; |
                     another type of job; jobs.cfg; realm-sync: j|; |
