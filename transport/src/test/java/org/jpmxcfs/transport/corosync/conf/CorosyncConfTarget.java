@@ -39,7 +39,7 @@ public final class CorosyncConfTarget implements FuzzTarget {
         CorosyncConf conf;
         try {
             ConfiguredCluster.read(input);
-            ConfiguredCluster.votes(input).hasDevice();
+            ConfiguredCluster.votes(input);
             assertTrue(NodeLoss.of(input).blockedMillis() > 0);
             conf = CorosyncConf.parse(input);
         } catch (CorosyncException refused) {
