@@ -140,7 +140,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
             case Event.HaRequested _ ->
                     new Verdict(
                             isNamed ? Treatment.REFUSED : Treatment.LEFT,
-                            "a request to HA cannot be undone",
+                            "requests to HA are not reverted",
                             "ask Proxmox for the opposite");
             case Event.SecretChanged _, Event.FileChanged _, Event.FileMoved _ when isState ->
                     state();

@@ -94,14 +94,14 @@ class UndoSinceTest {
         assertEquals(List.of(), report.skipped());
         assertEquals(before, bench.tree());
         assertTrue(
-                report.toString().contains("a request to HA cannot be undone"), report::toString);
+                report.toString().contains("requests to HA are not reverted"), report::toString);
         for (Subject subject :
                 List.of(Subject.OfPath.EVERYTHING, new Subject.OfPath(HaQueue.PATH))) {
             RefusedException refused =
                     assertThrows(
                             RefusedException.class,
                             () -> bench.plan(undo -> undo.of(request, subject)));
-            assertTrue(refused.getMessage().contains("a request to HA"), refused::getMessage);
+            assertTrue(refused.getMessage().contains("requests to HA"), refused::getMessage);
         }
     }
 
