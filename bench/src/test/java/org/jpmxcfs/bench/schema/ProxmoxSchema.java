@@ -19,8 +19,6 @@ record ProxmoxSchema(
         List<String> cachedFiles,
         Map<String, List<Property>> settings,
         List<ApiMethod> requests) {
-    private static final Path SCRIPT = Path.of("bench/src/main/perl/schema.pl");
-
     /**
      * A setting, an option inside its value, or a parameter of a request.
      *
@@ -47,10 +45,11 @@ record ProxmoxSchema(
     }
 
     /** Loads the modules from these directories, or else the installed ones. */
-    static ProxmoxSchema read(List<String> directories) throws IOException, InterruptedException {
+    static ProxmoxSchema read(Path script, List<String> directories)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("perl"));
         directories.forEach(directory -> command.add("-I" + directory));
-        command.add(SCRIPT.toString());
+        command.add(script.toString());
         Process perl =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         byte[] json = perl.getInputStream().readAllBytes();

@@ -2,11 +2,16 @@ package org.jpmxcfs.bench.schema;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jpmxcfs.bench.schema.ProxmoxSchema.ApiMethod;
 import org.jpmxcfs.bench.schema.ProxmoxSchema.Property;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the tables with made-up releases of Proxmox. */
 class SchemaComparisonTest {
@@ -95,6 +100,37 @@ class SchemaComparisonTest {
                                         "POST", "/nodes/{node}/vzdump", "string", List.of())));
 
         assertEquals(List.of(), linesOf(release, List.of()));
+    }
+
+    @Test
+    void shouldReadAPropertyThatNoTypeListsAndItsSensitivity(@TempDir Path modules)
+            throws IOException, InterruptedException {
+        Prerequisites.requireProgram("perl", "perl");
+        Files.writeString(
+                Files.createDirectory(modules.resolve("PVE")).resolve("Cluster.pm"),
+                "sub PVE::Cluster::cfs_register_file {} 1;");
+        Files.writeString(
+                modules.resolve("PVE/API2.pm"),
+                """
+                sub PVE::API2::method_attributes { [] }
+                sub PVE::pvecfg::release { '99.0' }
+                sub PVE::DataCenterConfig::get_datacenter_schema { +{ properties => {} } }
+                sub PVE::NodeConfig::get_nodeconfig_schema { +{} }
+                sub PVE::QemuServer::json_config_properties { +{} }
+                sub PVE::LXC::Config::json_config_properties { +{} }
+                sub Plugin::private { +{ propertyList => { pin => { type => 'string', sensitive => 1 } } } }
+                PVE::Cluster::cfs_register_file('storage.cfg', sub { PVE::SectionConfig::parse_config('Plugin') });
+                1;
+                """);
+
+        ProxmoxSchema release =
+                ProxmoxSchema.read(Path.of("src/main/perl/schema.pl"), List.of(modules.toString()));
+
+        assertEquals(
+                List.of(
+                        "secret storage pin: may be a secret, and its row does not say so",
+                        "setting storage pin: has no row: string"),
+                linesOf(release, List.of()));
     }
 
     private static Property property(String name, String type, String format) {

@@ -14,6 +14,7 @@ import tools.jackson.databind.ObjectMapper;
 
 /** The command {@code bench/run schema}. */
 public final class SchemaMain {
+    private static final Path SCRIPT = Path.of("bench/src/main/perl/schema.pl");
     private static final Path ACCEPTED = Path.of("bench/src/test/resources/schema/accepted.txt");
 
     private static final String HELP =
@@ -46,7 +47,8 @@ public final class SchemaMain {
 
     private static int run(List<String> words) throws IOException, InterruptedException {
         ProxmoxSchema proxmox =
-                ProxmoxSchema.read(words.stream().filter(word -> !word.startsWith("-")).toList());
+                ProxmoxSchema.read(
+                        SCRIPT, words.stream().filter(word -> !word.startsWith("-")).toList());
         List<Mismatch> all = SchemaComparison.of(proxmox);
         List<Mismatch> open = withoutAccepted(all, Files.readAllLines(ACCEPTED));
         ObjectMapper json = JsonDefaults.builder().build();
