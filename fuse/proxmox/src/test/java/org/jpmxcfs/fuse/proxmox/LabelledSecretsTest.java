@@ -61,6 +61,8 @@ class LabelledSecretsTest {
         assertEquals(masked, SecretSettings.maskedValue("description", masked));
         assertEquals(stored(masked), SecretSettings.masked(stored(note)));
         assertEquals(stored(masked), SecretSettings.masked(stored(masked)));
+        String request = "update VM 100: -description " + note.replace("\n", "#010");
+        assertEquals("update VM 100: -description " + MASK, Disclosure.TAB.ofRequest(request));
         assertFalse(
                 SecretSettings.masked(stored(note.replace("\n", "\r\n") + "\r")).contains("S3"));
     }

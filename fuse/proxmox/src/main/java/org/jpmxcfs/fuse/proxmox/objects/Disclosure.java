@@ -24,6 +24,11 @@ public enum Disclosure {
 
     private static final Pattern PARAMETER = Pattern.compile(" --?(\\S+) ");
 
+    private static final String NOTES = " -description ";
+
+    /** The cluster log writes a control character as its decimal code. */
+    private static final Pattern LINE_END = Pattern.compile("(?:#013)?#010");
+
     /** The parameters of a request that are no settings. */
     private static final Pattern OF_REQUEST = Pattern.compile("disk|force|revert|size|skiplock");
 
@@ -47,7 +52,7 @@ public enum Disclosure {
      */
     public String ofRequest(String request) {
         // Any part of it may be QEMU's arguments, which have the most secrets.
-        String masked = SecretSettings.maskedValue("args", request);
+        String masked = SecretSettings.maskedValue("args", withoutSecretNotes(request));
         Matcher parameter = PARAMETER.matcher(masked);
         while (this == HARMLESS && parameter.find()) {
             String name = parameter.group(1);
@@ -58,6 +63,19 @@ public enum Disclosure {
             parameter.region(parameter.end() - 1, masked.length()); // a value may be empty
         }
         return masked;
+    }
+
+    /** Notes with a secret are hidden as a whole, because their lines are joined in a request. */
+    private static String withoutSecretNotes(String request) {
+        int parameter = request.indexOf(NOTES);
+        if (parameter < 0) {
+            return request;
+        }
+        int start = parameter + NOTES.length();
+        String notes = LINE_END.matcher(request.substring(start)).replaceAll("\n");
+        return SecretSettings.isSecret(ConfigObject.DESCRIPTION, notes)
+                ? request.substring(0, start) + SecretSettings.MASK
+                : request;
     }
 
     /** The text of a line of the cluster log, which may be a request. */

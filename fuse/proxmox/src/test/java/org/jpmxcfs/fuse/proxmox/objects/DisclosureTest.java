@@ -52,7 +52,7 @@ class DisclosureTest {
                     -cores 4 -description a -name b         | -cores 4 -description a -name b       | -cores 4 -description *
                     -agent  -args -name a                   | -agent  -args -name a                 | -agent  -args *
                     -args -object secret,data=a -cores 4    | -args -object secret,data=* -cores 4  | -args *
-                    -description password: a                | -description password: *              | -description *
+                    -description password: a                | -description *                        | -description *
                     """)
     void shouldHideTheValuesInARequest(String parameters, String onTheNode, String harmless) {
         String start = "update VM 100: ";
