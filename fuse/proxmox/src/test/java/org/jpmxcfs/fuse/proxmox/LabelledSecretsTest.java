@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.Escapes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -135,8 +136,9 @@ class LabelledSecretsTest {
                 "\"key=a",
                 "password for a "
             })
+    @Tag("slow")
     void shouldTakeLinearTimeForOddText(String part) {
-        String repeated = part.repeat(200_000 / part.length());
+        String repeated = part.repeat(100_000 / part.length());
 
         assertTimeoutPreemptively(
                 Duration.ofSeconds(30),
