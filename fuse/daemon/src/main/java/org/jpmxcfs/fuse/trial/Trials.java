@@ -484,7 +484,7 @@ public final class Trials {
         for (String path : edits.paths()) {
             Optional<String> reason = whyUncovered(path, trial);
             if (path.equals(UserFile.PATH) && SdnRollback.isNeededFor(changed)) {
-                reason = reason.map(why -> why + "; but " + SdnAccess.FOLLOW_NOTE);
+                reason = reason.map(why -> why + ", except for the entries of SDN's objects");
             }
             if (reason.isPresent() && !members.covers(path) && isLasting(path, edits)) {
                 all.add(TrialChange.of(Names.toText(path), edits.authorsOf(path), reason));

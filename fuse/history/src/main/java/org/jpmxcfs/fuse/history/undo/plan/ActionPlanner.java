@@ -130,12 +130,15 @@ final class ActionPlanner {
 
     /** Gives a file another content than the one that was planned for it. */
     void revise(String path, Optional<byte[]> content) throws IOException {
-        actionOn(path).ifPresent(this::drop);
+        all().stream().filter(action -> action.path().equals(path)).forEach(this::drop);
         addVersion(path, content);
     }
 
+    /** The action on a file, unless it cannot be carried out. */
     private Optional<Action> actionOn(String path) {
-        return all().stream().filter(action -> action.path().equals(path)).findFirst();
+        return all().stream()
+                .filter(it -> it.path().equals(path) && RestorationPlan.obstacle(it).isEmpty())
+                .findFirst();
     }
 
     /** Deletions first, because a guest can only be restored if it is not configured elsewhere. */
@@ -291,23 +294,12 @@ final class ActionPlanner {
 
     /** Proxmox applies its policy only to requests, and tokens are written directly. */
     private void noteForbiddenTokens() throws IOException {
-        Optional<Action> users = feasible(UserFile.PATH);
+        Optional<Action> users = actionOn(UserFile.PATH);
         if (users.isPresent()) {
-            Optional<Action> options = feasible(OptionsFile.OF_DATACENTER);
-            TokenPolicy tokens =
-                    TokenPolicy.in(
-                            options.isPresent()
-                                    ? options.get().wanted()
-                                    : now.readIfFile(OptionsFile.OF_DATACENTER));
+            TokenPolicy tokens = TokenPolicy.in(planned(OptionsFile.OF_DATACENTER));
             notes.addAll(
                     tokens.violatedBy(users.get().present(), users.get().wanted(), Instant.now()));
         }
-    }
-
-    private Optional<Action> feasible(String path) {
-        return all().stream()
-                .filter(it -> it.path().equals(path) && RestorationPlan.obstacle(it).isEmpty())
-                .findFirst();
     }
 
     private static Optional<String> uid(Optional<byte[]> content) {
