@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
@@ -39,7 +40,8 @@ class HarmlessChangeTest {
                         Optional.empty(),
                         List.of(),
                         false,
-                        List.of(added));
+                        List.of(added),
+                        Map.of());
 
         String harmless = file.withHarmlessValues().entries().getFirst().name();
 
