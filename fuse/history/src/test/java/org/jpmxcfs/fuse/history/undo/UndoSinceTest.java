@@ -93,8 +93,7 @@ class UndoSinceTest {
 
         assertEquals(List.of(), report.skipped());
         assertEquals(before, bench.tree());
-        assertTrue(
-                report.toString().contains("requests to HA are not reverted"), report::toString);
+        assertTrue(report.toString().contains("requests to HA are not reverted"), report::toString);
         for (Subject subject :
                 List.of(Subject.OfPath.EVERYTHING, new Subject.OfPath(HaQueue.PATH))) {
             RefusedException refused =

@@ -54,8 +54,8 @@ public final class ConfigCheck {
     }
 
     /**
-     * Whether Proxmox reads a file as it is written. Its API cannot address what
-     * it ignores, and its next save drops that.
+     * Whether Proxmox reads a file as it is written. Its API cannot address what it ignores, and
+     * its next save drops that.
      */
     public static boolean isReadWhole(
             String path, byte[] content, Optional<byte[]> clusterFirewall) {
