@@ -268,7 +268,7 @@
       return line(`<span${tooltip(hint)}>${name}</span>`, "jpmxcfs-dim");
     }
     // All administrators may be root, so a local program has its node also without that column.
-    const isLocal = row.node && row.user.endsWith(")");
+    const isLocal = row.node && row.user?.endsWith(")");
     return line(name) + (isLocal ? line(`on ${escaped(row.node)}`, "jpmxcfs-folded jpmxcfs-node jpmxcfs-dim") : "");
   }
 
