@@ -61,7 +61,7 @@ final class ChangeReader {
             """
             c.*, n.name AS node_name, a.uid, a.login_uid, a.program, a.api_user,
             (SELECT name FROM steps WHERE entry = c.id) AS change_name,
-            coalesce(c.undone, '1 ' || %s) AS undone_names\
+            coalesce(c.undone, '1 0 ' || %s) AS undone_names\
             """
                     .formatted(UNDONE_NAME);
 
