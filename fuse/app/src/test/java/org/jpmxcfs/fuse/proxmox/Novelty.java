@@ -47,7 +47,7 @@ record Novelty(String name, boolean isOfObjects, String paths, String place, Str
                     inObjects("guest section", GUESTS, END, "\n[pve:NAME]\nlevel: VALUE\n"),
                     inObjects("user field", USERS, "(?m)^(user|token):.*", "$0VALUE:"),
                     inObjects("group field", USERS, "(?m)^(group|role):.*", "$0:VALUE:"),
-                    inObjects("pool field", USERS, "(?m)^pool:.*", "$0vnet/z/VALUE:NAME:"),
+                    inObjects("pool field", USERS, "(?m)^pool:.*", "$0later/z/VALUE:NAME:"),
                     inObjects("acl field", USERS, "(?m)^acl:.*", "$0VALUE:"),
                     inObjects("property", SECTIONS + "|" + MAPPINGS, HEADER, "$0\tNAME VALUE\n"),
                     inObjects(

@@ -39,7 +39,7 @@ public record TokenPolicy(String options) {
                     .map(text -> "token " + ProxmoxText.printable(token.id()) + " " + text)
                     .ifPresent(sentences::add);
         }
-        return sentences;
+        return List.copyOf(sentences);
     }
 
     /** Why Proxmox would refuse to create a token, as in "violates token-policy: ...". */

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -58,7 +58,7 @@ public record SdnModel(SharedFiles files) {
 
     /** Adds a role or the pool to an applied VNet, or takes it away. */
     public void toggle(String vnet, String role) throws IOException {
-        SortedSet<String> entries = entries();
+        NavigableSet<String> entries = entries();
         String entry = applied().get(vnet) + "/" + vnet + " " + role;
         if (!entries.remove(entry)) {
             entries.add(entry);
@@ -68,7 +68,7 @@ public record SdnModel(SharedFiles files) {
 
     public void apply() throws IOException {
         SortedMap<String, String> next = pending();
-        SortedSet<String> entries = entries();
+        NavigableSet<String> entries = entries();
         for (Map.Entry<String, String> vnet : applied().entrySet()) {
             String zone = next.get(vnet.getKey());
             String from = vnet.getValue() + "/" + vnet.getKey() + " ";
@@ -101,8 +101,8 @@ public record SdnModel(SharedFiles files) {
         return zonesIn(APPLIED, APPLIED_VNET);
     }
 
-    public SortedSet<String> entries() throws IOException {
-        SortedSet<String> entries = new TreeSet<>();
+    public NavigableSet<String> entries() throws IOException {
+        NavigableSet<String> entries = new TreeSet<>();
         String text = text(USERS);
         GRANT.matcher(text).results().forEach(it -> entries.add(it.group(1) + " " + it.group(2)));
         NETWORK.matcher(text).results().forEach(it -> entries.add(it.group(1) + " " + IN_POOL));
@@ -123,7 +123,7 @@ public record SdnModel(SharedFiles files) {
                         .collect(Collectors.joining()));
     }
 
-    private void writeEntries(SortedSet<String> entries) throws IOException {
+    private void writeEntries(NavigableSet<String> entries) throws IOException {
         List<String> lines = new ArrayList<>(text(USERS).lines().toList());
         lines.removeIf(GRANT.asMatchPredicate());
         List<String> networks = new ArrayList<>();

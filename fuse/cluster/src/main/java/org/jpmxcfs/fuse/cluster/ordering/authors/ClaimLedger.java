@@ -125,7 +125,7 @@ public final class ClaimLedger {
             paths.removeFirst();
         }
         paths.removeIf(BackgroundPaths::isOfServices);
-        return paths;
+        return List.copyOf(paths);
     }
 
     private synchronized void add(Step step) {
