@@ -32,7 +32,8 @@ record SdnVersions(ChangeUndo.Context context, Draft draft) {
 
     private Optional<byte[]> moved(ChangedFile file, Optional<byte[]> content, long index)
             throws IOException {
-        return file.objects().stream().anyMatch(SdnAccess::isTouchedBy)
+        return context.target().movesSdnAccess()
+                        && file.objects().stream().anyMatch(SdnAccess::isTouchedBy)
                 ? SdnAccess.moved(content, appliedAt(index), SdnObjects.of(draft::content))
                 : content;
     }

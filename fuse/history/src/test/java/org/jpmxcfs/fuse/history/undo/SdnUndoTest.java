@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.SdnModel;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
+import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,6 +107,19 @@ class SdnUndoTest {
 
         assertEquals(IN_ZB, sdn.entries());
         send(SdnModel::apply);
+        assertEquals(IN_ZA, sdn.entries());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNDO_SINCE", "RESTORE_TREE"})
+    void shouldLeaveTheZonesToAProxmoxWhoseApplyMovesNothing(Way way) throws IOException {
+        bench.install(new ProxmoxRelease(9, 2));
+        send(it -> it.toggle("vault", "NoAccess"));
+        send(it -> it.place("vault", "zb"));
+        send(it -> it.write(APPLIED, it.text(APPLIED).replace("za", "zb")));
+
+        goBack(way, start);
+
         assertEquals(IN_ZA, sdn.entries());
     }
 

@@ -50,7 +50,7 @@ public record ProxmoxRelease(int major, int minor) {
         }
     }
 
-    private boolean isNewerThan(ProxmoxRelease other) {
+    public boolean isNewerThan(ProxmoxRelease other) {
         return major > other.major || (major == other.major && minor > other.minor);
     }
 

@@ -116,7 +116,10 @@ final class PastPlanner {
         boolean restoresUsers = TreePaths.isWithin(UserFile.PATH, subject.path());
         Optional<byte[]> planned = out.planned(UserFile.PATH);
         Optional<byte[]> users = planned;
-        if (restoresUsers && !isExact && Versions.isSame(planned, then.content(UserFile.PATH))) {
+        if (restoresUsers
+                && !isExact
+                && target.movesSdnAccess()
+                && Versions.isSame(planned, then.content(UserFile.PATH))) {
             users =
                     SdnAccess.moved(
                             planned, SdnObjects.of(then::content), SdnObjects.of(out::planned));

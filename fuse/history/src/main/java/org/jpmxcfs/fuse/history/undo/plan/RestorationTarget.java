@@ -38,6 +38,11 @@ public record RestorationTarget(
         return new RestorationTarget(files, Optional.empty());
     }
 
+    /** Whether an apply of SDN moves the permissions of a VNet along to its new zone. */
+    public boolean movesSdnAccess() {
+        return release.filter(new ProxmoxRelease(9, 3)::isNewerThan).isEmpty();
+    }
+
     /** Tells which volumes of a guest are known to be destroyed. */
     public Predicate<String> destroyedVolumes(GuestPath guest) {
         return volume -> api.filter(known -> known.isDestroyed(guest.node(), volume)).isPresent();
