@@ -23,7 +23,7 @@ import org.jpmxcfs.fuse.status.ViewProgress;
 public final class NodeHistory {
     /** For the help of an argument that names a guest, another object or a path. */
     public static final String FORMS =
-            "The id, name or uid of a guest; or a file or directory, such as storage.cfg"
+            "A guest's id, name or uid; or a file or directory, such as storage.cfg"
                     + " or /etc/pve/storage.cfg";
 
     private NodeHistory() {}
