@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.FileFamily;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -51,7 +52,7 @@ final class AllowList {
         this.localNode = localNode;
         this.user = user;
         this.guests = view.guests();
-        this.privileges = new ObjectPrivileges(user, view);
+        this.privileges = new ObjectPrivileges(user, view, ProxmoxRelease.installed());
         this.auditsAllGuests = user.auditsAllGuests();
     }
 

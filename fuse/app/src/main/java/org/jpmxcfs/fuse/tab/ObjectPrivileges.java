@@ -9,6 +9,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 
 /**
  * The privileges that Proxmox's API requires to read an object. A kind without a rule is hidden.
@@ -25,13 +26,15 @@ final class ObjectPrivileges {
 
     private final TabUser user;
     private final HistoryView view;
+    private final boolean managesSdnAccess;
 
     /** The present zone of each vnet and vnet of each subnet; null until it is needed. */
     private Map<ObjectKey, String> parents;
 
-    ObjectPrivileges(TabUser user, HistoryView view) {
+    ObjectPrivileges(TabUser user, HistoryView view, Optional<ProxmoxRelease> release) {
         this.user = user;
         this.view = view;
+        this.managesSdnAccess = release.map(ProxmoxRelease::managesSdnAccess).orElse(true);
     }
 
     boolean mayRead(ObjectKey key) throws IOException {
@@ -104,6 +107,7 @@ final class ObjectPrivileges {
     private boolean mayGrantOn(String path) {
         return !path.startsWith("/vms/")
                 && UndoNeed.toGrantOn(path).privileges().stream()
+                        .filter(privilege -> managesSdnAccess || !privilege.startsWith("SDN."))
                         .anyMatch(privilege -> user.hasAny(path, privilege));
     }
 

@@ -8,11 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The table "Who sees what" of the manual, for the objects whose names give their paths. */
 class ObjectPrivilegesTest {
@@ -124,7 +128,20 @@ class ObjectPrivilegesTest {
         assertFalse(user("c@pve", below).auditsEverything());
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, false", "3, true"})
+    void shouldShowPermissionsToAnAdministratorOfSdnOnlyIfProxmoxDoes(int minor, boolean isShown)
+            throws IOException {
+        TabUser user = user("c@pve", "/sdn/zones/z=SDN.Allocate");
+        Optional<ProxmoxRelease> release = Optional.of(new ProxmoxRelease(9, minor));
+
+        assertEquals(
+                isShown,
+                new ObjectPrivileges(user, null, release)
+                        .mayRead(new ObjectKey(ObjectKind.PERMISSION, "/sdn/zones/z u@pve")));
+    }
+
     private static boolean mayRead(TabUser user, ObjectKey key) throws IOException {
-        return new ObjectPrivileges(user, null).mayRead(key);
+        return new ObjectPrivileges(user, null, Optional.empty()).mayRead(key);
     }
 }

@@ -50,8 +50,16 @@ public record ProxmoxRelease(int major, int minor) {
         }
     }
 
-    public boolean isNewerThan(ProxmoxRelease other) {
+    private boolean isNewerThan(ProxmoxRelease other) {
         return major > other.major || (major == other.major && minor > other.minor);
+    }
+
+    /**
+     * Whether SDN has its rules of 9.3: an apply moves the permissions of a VNet to its new zone,
+     * and {@code SDN.Allocate} is enough to read and edit permissions.
+     */
+    public boolean managesSdnAccess() {
+        return !new ProxmoxRelease(9, 3).isNewerThan(this);
     }
 
     @Override

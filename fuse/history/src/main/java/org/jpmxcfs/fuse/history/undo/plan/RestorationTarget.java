@@ -40,7 +40,7 @@ public record RestorationTarget(
 
     /** Whether an apply of SDN moves the permissions of a VNet along to its new zone. */
     public boolean movesSdnAccess() {
-        return release.filter(new ProxmoxRelease(9, 3)::isNewerThan).isEmpty();
+        return release.map(ProxmoxRelease::managesSdnAccess).orElse(true);
     }
 
     /** Tells which volumes of a guest are known to be destroyed. */
