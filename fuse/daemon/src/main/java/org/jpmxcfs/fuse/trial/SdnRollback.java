@@ -29,7 +29,7 @@ import org.jpmxcfs.materializer.history.ProgressListener;
 final class SdnRollback {
     private final SharedFiles files;
     private final Map<String, Optional<byte[]>> reverted = new HashMap<>(); // the saved contents
-    private final Set<ObjectKey> recreated = new HashSet<>(); // see SdnAccess.following
+    private final Set<ObjectKey> deleted = new HashSet<>(); // by an apply during the trial
     private SdnObjects.Version start;
 
     SdnRollback(SharedFiles files, SavedFiles saved, List<String> revertedPaths)
@@ -48,8 +48,10 @@ final class SdnRollback {
                 && !revertedPaths.contains(UserFile.PATH);
     }
 
-    /** Reads the files as of the entry with which the trial began, and each apply since. */
-    void readHistory(OpenPast past, long startIndex) throws IOException {
+    /** Reads the files as they were when the trial began, and each apply since. */
+    void readHistory(OpenPast past) throws IOException {
+        long startIndex =
+                TrialEdits.startIn(past.history(ProgressListener.NONE), TrialFiles.Stage.UNDOING);
         Map<String, Optional<byte[]>> then = new HashMap<>();
         List<Long> applies =
                 past.changesOf(SdnObjects.APPLIED).stream()
@@ -57,11 +59,10 @@ final class SdnRollback {
                         .filter(index -> index > startIndex)
                         .sorted()
                         .toList();
-        Set<ObjectKey> deleted = new HashSet<>();
         try (PastState state = past.at(startIndex, ProgressListener.NONE)) {
             SdnObjects.paths().forEach(path -> then.put(path, state.content(path)));
             then.put(UserFile.PATH, state.content(UserFile.PATH));
-            SdnObjects first = SdnObjects.applied(then.get(SdnObjects.APPLIED));
+            SdnObjects first = SdnObjects.of(then::get);
             for (long index : applies) {
                 state.replayer().to(index, ProgressListener.NONE);
                 SdnObjects applied = SdnObjects.applied(state.content(SdnObjects.APPLIED));
@@ -72,7 +73,6 @@ final class SdnRollback {
             throw new UserException("the history of this node lacks the beginning of the trial");
         }
         start = then::get;
-        recreated.addAll(deleted);
     }
 
     /**
@@ -80,7 +80,6 @@ final class SdnRollback {
      * SDN are reverted.
      */
     boolean write() throws IOException {
-        // The end of a lock-out must not wait for the lock of a file that needs no change.
         if (edited().isEmpty()) {
             return false;
         }
@@ -100,8 +99,16 @@ final class SdnRollback {
     private Optional<byte[]> edited() throws IOException {
         SdnObjects.Version result =
                 path -> reverted.containsKey(path) ? reverted.get(path) : files.readIfFile(path);
-        Optional<byte[]> next = SdnAccess.following(files::readIfFile, start, result, recreated);
-        return isSame(next, files.readIfFile(UserFile.PATH)) ? Optional.empty() : next;
+        SdnObjects before = SdnObjects.of(files::readIfFile);
+        SdnObjects after = SdnObjects.of(result);
+        Optional<byte[]> present = files.readIfFile(UserFile.PATH);
+        Optional<byte[]> rest =
+                SdnAccess.withoutEntriesOf(
+                        before.without(after).keys(), SdnAccess.moved(present, before, after));
+        Set<ObjectKey> returning = new HashSet<>(deleted);
+        returning.retainAll(after.keys());
+        Optional<byte[]> next = SdnAccess.withEntriesOf(returning, rest, start, after);
+        return isSame(next, present) ? Optional.empty() : next;
     }
 
     private static boolean isSame(Optional<byte[]> one, Optional<byte[]> other) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.log.util.Plural;
 
 /**
@@ -56,7 +57,7 @@ public record Trial(
             notes = notes == null ? List.of() : List.copyOf(notes);
         }
 
-        static Outcome of(long endMillis, List<TrialChange> files, List<String> notes) {
+        static Outcome of(long endMillis, List<TrialChange> files) {
             List<String> restored = new ArrayList<>();
             List<String> kept = new ArrayList<>();
             Map<String, List<String>> byAuthor = new TreeMap<>();
@@ -73,7 +74,13 @@ public record Trial(
                     }
                 }
             }
+            boolean needsApply = restored.stream().anyMatch(SdnObjects::needsApply);
+            List<String> notes = needsApply ? List.of(SdnObjects.APPLY_NOTE) : List.of();
             return new Outcome(endMillis, restored, kept, byAuthor, notes);
+        }
+
+        Outcome withNotes(List<String> all) {
+            return new Outcome(endMillis, restored, kept, restoredByAuthor, all);
         }
     }
 

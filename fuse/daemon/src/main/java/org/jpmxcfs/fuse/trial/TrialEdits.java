@@ -37,16 +37,20 @@ final class TrialEdits {
         return new TrialEdits(Long.MAX_VALUE);
     }
 
-    /** Reads the edits of the trial that is in this stage. */
-    static TrialEdits in(LiveHistory history, Stage stage) throws IOException {
+    /** The {@link #startIndex} of the trial that is in this stage. */
+    static long startIn(LiveHistory history, Stage stage) throws IOException {
         // A node that has joined since then may know only the end of the record's history.
         Set<PathChange.Kind> first = Set.of(PathChange.Kind.CREATE, PathChange.Kind.TAKEOVER);
-        long start =
-                history.changesOf(stage.path(), Long.MAX_VALUE, Integer.MAX_VALUE).stream()
-                        .filter(change -> first.contains(change.kind()))
-                        .mapToLong(PathChange::index)
-                        .max()
-                        .orElse(Long.MAX_VALUE);
+        return history.changesOf(stage.path(), Long.MAX_VALUE, Integer.MAX_VALUE).stream()
+                .filter(change -> first.contains(change.kind()))
+                .mapToLong(PathChange::index)
+                .max()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Reads the edits of the trial that is in this stage. */
+    static TrialEdits in(LiveHistory history, Stage stage) throws IOException {
+        long start = startIn(history, stage);
         TrialEdits edits = new TrialEdits(start);
         NodeNames nodes = history.nodes();
         history.forEach(

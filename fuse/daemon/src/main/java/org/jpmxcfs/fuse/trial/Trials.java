@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.trial;
 
+import static java.util.function.Predicate.not;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -7,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -365,10 +368,31 @@ public final class Trials {
             records.update(new Found(Stage.UNDOING, decided));
         }
         List<String> paths = decided.outcome().restored().stream().map(Names::ofText).toList();
+        // SDN is last, because it may wait for the lock of user.cfg, and a firewall must not.
+        revert(decided, saved, paths.stream().filter(not(SdnObjects::areDefinedIn)).toList());
+        if (SdnRollback.isNeededFor(paths)) {
+            decided = followSdn(decided, new SdnRollback(files, saved, paths));
+        }
+        revert(decided, saved, paths.stream().filter(SdnObjects::areDefinedIn).toList());
+        Rollback rollback = new Rollback(files);
+        MemberChanges members = memberChanges(saved);
+        for (String path : madeDuring(decided)) {
+            if (!members.covers(path)) {
+                takeStep(decided, path, () -> rollback.deleteIfEmpty(path));
+            }
+        }
+        // Otherwise another node has undone it, and the contents may be those of the next trial.
+        if (records.advance(Stage.UNDOING, Stage.UNDONE)) {
+            records.deleteSaved();
+        }
+        return decided;
+    }
+
+    private void revert(Trial trial, SavedFiles saved, List<String> paths) throws IOException {
         Rollback rollback = new Rollback(files);
         for (String path : paths) {
             if (!saved.contains(path)) {
-                takeStep(decided, path, () -> rollback.deleteFile(path));
+                takeStep(trial, path, () -> rollback.deleteFile(path));
             }
         }
         Set<String> restored = Set.copyOf(paths);
@@ -383,17 +407,30 @@ public final class Trials {
                 takeStep(trial, path, () -> rollback.restore(path, wanted));
             }
         });
-        MemberChanges members = memberChanges(saved);
-        for (String path : madeDuring(decided)) {
-            if (!members.covers(path)) {
-                takeStep(decided, path, () -> rollback.deleteIfEmpty(path));
-            }
+    }
+
+    /** Edits user.cfg, and returns the trial with the notes on that. */
+    private Trial followSdn(Trial trial, SdnRollback rollback) throws IOException {
+        Set<String> notes = new LinkedHashSet<>(trial.outcome().notes());
+        try (OpenPast past = history.open()) {
+            rollback.readHistory(past);
+        } catch (IOException e) {
+            notes.add(
+                    "permissions that an apply of SDN has dropped are not restored (%s); 'jpmxcfs history user.cfg' shows them"
+                            .formatted(FailureText.of(e)));
         }
-        // Otherwise another node has undone it, and the contents may be those of the next trial.
-        if (records.advance(Stage.UNDOING, Stage.UNDONE)) {
-            records.deleteSaved();
-        }
-        return decided;
+        takeStep(
+                trial,
+                UserFile.PATH,
+                () -> {
+                    if (rollback.write()) {
+                        notes.add(SdnAccess.FOLLOW_NOTE);
+                    }
+                });
+        Trial noted = trial.with(trial.outcome().withNotes(List.copyOf(notes)));
+        takeStep(
+                trial, Stage.UNDOING.path(), () -> records.update(new Found(Stage.UNDOING, noted)));
+        return noted;
     }
 
     @FunctionalInterface
@@ -426,43 +463,7 @@ public final class Trials {
                 LOG.warn("the authors of changes are not known, all are undone: {}", e.toString());
             }
         }
-        List<TrialChange> covered = covered(trial, changed, saved, edits, states);
-        List<String> reverted =
-                covered.stream().filter(TrialChange::reverted).map(TrialChange::path).toList();
-        List<String> notes = new ArrayList<>();
-        if (SdnRollback.isNeededFor(reverted)) {
-            SdnRollback rollback = new SdnRollback(files, saved, reverted);
-            notes.addAll(followSdn(trial, rollback, edits.startIndex()));
-        }
-        if (reverted.stream().anyMatch(SdnObjects::needsApply)) {
-            notes.add(SdnObjects.APPLY_NOTE);
-        }
-        return Trial.Outcome.of(clock.millis(), covered, notes);
-    }
-
-    /**
-     * Edits user.cfg before the outcome is stored, so that a member of any version can go on from
-     * there. Returns the notes for the outcome.
-     */
-    private List<String> followSdn(Trial trial, SdnRollback rollback, long startIndex)
-            throws IOException {
-        List<String> notes = new ArrayList<>();
-        try (OpenPast past = history.open()) {
-            rollback.readHistory(past, startIndex);
-        } catch (IOException e) {
-            notes.add(
-                    "permissions that an apply of SDN has dropped are not restored (%s); 'jpmxcfs history user.cfg' shows them"
-                            .formatted(FailureText.of(e)));
-        }
-        takeStep(
-                trial,
-                UserFile.PATH,
-                () -> {
-                    if (rollback.write()) {
-                        notes.add(SdnAccess.FOLLOW_NOTE);
-                    }
-                });
-        return notes;
+        return Trial.Outcome.of(clock.millis(), covered(trial, changed, saved, edits, states));
     }
 
     /**

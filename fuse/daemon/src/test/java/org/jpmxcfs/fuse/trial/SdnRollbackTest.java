@@ -112,15 +112,17 @@ class SdnRollbackTest {
         Trial undone = new Trials(node.files(), lost, InstantSource.system()).cancel();
 
         assertEquals(AT_START, sdn.entries());
-        assertTrue(undone.outcome().notes().getFirst().contains("are not restored"));
+        assertTrue(undone.outcome().notes().toString().contains("are not restored"));
     }
 
     @Test
-    void shouldLetAnotherNodeFinishAfterUsersCouldNotBeWritten() throws IOException {
+    void shouldEndALockOutAlthoughUsersCannotBeWrittenYet() throws IOException {
+        sdn.write("datacenter.cfg", "keyboard: xx\n");
         sdn.delete("vault");
         sdn.apply();
         SharedFiles failing = new FailingFiles(node.files(), SdnModel.USERS);
         assertThrows(IOException.class, trials(failing)::cancel);
+        assertEquals("", sdn.text("datacenter.cfg"));
 
         trials.cancel();
 

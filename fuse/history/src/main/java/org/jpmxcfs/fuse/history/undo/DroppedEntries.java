@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
@@ -17,8 +15,6 @@ import org.jpmxcfs.fuse.history.change.Event.CleanedUp;
 import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
 import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
-import org.jpmxcfs.fuse.history.view.ChangeQuery;
-import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.NameUse;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -66,7 +62,7 @@ record DroppedEntries(ChangeUndo.Context context, ChangeHead removal, Set<Long> 
         if (returning.isEmpty()) {
             return;
         }
-        for (Change save : laterSaves()) {
+        for (Change save : context.view().savesWithCleanups(removal.number())) {
             long number = save.head().number();
             boolean isReverted = context.selected().contains(number) && takenBack.contains(number);
             List<ObjectChange> dropped =
@@ -82,16 +78,6 @@ record DroppedEntries(ChangeUndo.Context context, ChangeHead removal, Set<Long> 
                 restore(entry, save, returning, draft);
             }
         }
-    }
-
-    private List<Change> laterSaves() throws IOException {
-        List<Change> saves = new ArrayList<>();
-        ChangeFilter since = ChangeFilter.after(removal.number(), UserFile.PATH::equals);
-        context.view()
-                .forEach(
-                        ChangeQuery.includingQuiet(new Subject.OfPath(UserFile.PATH), since),
-                        save -> save.cleanups().isEmpty() || saves.add(save));
-        return saves;
     }
 
     private void restore(ObjectChange dropped, Change save, Set<ObjectKey> returning, Draft draft)

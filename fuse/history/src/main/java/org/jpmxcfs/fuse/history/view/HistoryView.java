@@ -29,6 +29,7 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.StoredHistory;
+import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
@@ -496,6 +497,18 @@ public final class HistoryView implements AutoCloseable {
     public List<Event.CleanedUp> sideEffects(
             Change change, ChangedFile file, Consumer<String> notes) throws IOException {
         return new Cleanups(database, file).sideEffectsOf(change, notes);
+    }
+
+    /**
+     * The saves of user.cfg after an entry that have dropped something by themselves; oldest first.
+     */
+    public List<Change> savesWithCleanups(long afterIndex) throws IOException {
+        List<Change> saves = new ArrayList<>();
+        ChangeFilter since = ChangeFilter.after(afterIndex, UserFile.PATH::equals);
+        forEach(
+                ChangeQuery.includingQuiet(new Subject.OfPath(UserFile.PATH), since),
+                save -> save.cleanups().isEmpty() || saves.add(save));
+        return saves;
     }
 
     /** Whether a change has locked a guest for a task, and nothing has touched the guest since. */

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An object of SDN goes back with its permissions and pool entries. */
 @Tag("slow")
@@ -213,6 +214,22 @@ class SdnUndoTest {
         }
 
         assertEquals(Set.of("za/vault pool"), sdn.entries());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRestoreTheLastEntriesOfAVnetIfOnlySdnIsNamed(boolean dropsEntries)
+            throws IOException {
+        send(it -> it.toggle("vault", "NoAccess"));
+        long open = send(it -> it.toggle("vault", "PVESDNUser"));
+        send(it -> it.toggle("vault", "PVESDNUser"));
+        send(it -> it.toggle("vault", "NoAccess"));
+        send(it -> it.delete("vault"));
+        send(dropsEntries ? SdnModel::apply : it -> it.write(APPLIED, "{}"));
+
+        goBack(Way.RESTORE_SDN, open);
+
+        assertEquals(IN_ZA, sdn.entries());
     }
 
     @Test

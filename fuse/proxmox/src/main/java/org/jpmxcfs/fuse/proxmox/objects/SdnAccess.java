@@ -3,7 +3,7 @@ package org.jpmxcfs.fuse.proxmox.objects;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,32 +115,25 @@ public final class SdnAccess {
     }
 
     /**
-     * The content of {@code user.cfg} for a tree whose SDN goes back to an earlier version. Objects
-     * that return or go get the entries that they had then. All others keep theirs.
+     * A content of {@code user.cfg} with the entries that some objects had in an earlier version of
+     * the tree. No present entry is removed, since it may be a {@code NoAccess}.
      *
-     * @param result the present tree with the planned files of SDN
-     * @param recreated objects that count as returning, because an apply has deleted them meanwhile
+     * @param objects has the zones for the entries
      */
-    public static Optional<byte[]> following(
-            Version present, Version then, Version result, Set<ObjectKey> recreated)
+    public static Optional<byte[]> withEntriesOf(
+            Set<ObjectKey> owners, Optional<byte[]> users, Version earlier, SdnObjects objects)
             throws IOException {
-        SdnObjects before = SdnObjects.of(present);
-        SdnObjects after = SdnObjects.of(result);
-        Set<ObjectKey> owners = new HashSet<>(recreated);
-        owners.addAll(before.without(after).keys());
-        owners.addAll(after.without(before).keys());
-        List<Entry> earlier =
+        List<Entry> entries =
                 UserFile.read(
-                        moved(then.content(UserFile.PATH), SdnObjects.of(then), after)
+                        moved(earlier.content(UserFile.PATH), SdnObjects.of(earlier), objects)
                                 .map(Names::ofBytes)
                                 .orElse(""));
-        return moved(present.content(UserFile.PATH), before, after)
-                .map(content -> withEntriesOf(owners, content, earlier));
+        return users.map(content -> withEntriesOf(owners, content, entries));
     }
 
     private static byte[] withEntriesOf(Set<ObjectKey> owners, byte[] users, List<Entry> earlier) {
         Set<String> defined = definedIn(UserFile.read(Names.ofBytes(users)));
-        List<String> grants = new ArrayList<>();
+        Set<String> grants = new LinkedHashSet<>();
         Map<String, List<String>> networks = new HashMap<>(); // by pool
         for (Entry entry : earlier) {
             List<String> own = placesIn(entry).stream().filter(it -> isOf(owners, it)).toList();
@@ -152,19 +145,40 @@ public final class SdnAccess {
         }
         List<String> lines = new ArrayList<>();
         for (String line : linesOf(users)) {
-            Optional<Entry> entry = UserFile.entryIn(line);
-            List<String> places = new ArrayList<>(entry.map(SdnAccess::placesIn).orElse(List.of()));
-            boolean isOwned = places.removeIf(place -> isOf(owners, place));
-            if (entry.filter(it -> it.type() == EntryType.POOL).isPresent()) {
-                places.addAll(networks.getOrDefault(entry.get().id(), List.of()));
-                lines.add(withPlaces(entry.get(), places));
-            } else if (!isOwned || grants.remove(line)) {
-                lines.add(line);
-            }
+            grants.remove(line);
+            lines.add(
+                    UserFile.entryIn(line)
+                            .filter(entry -> entry.type() == EntryType.POOL)
+                            .map(pool ->
+                                    withNetworks(pool, networks.getOrDefault(pool.id(), List.of())))
+                            .orElse(line));
         }
         // A grant must stand below the definitions that it names.
         lines.addAll(lines.getLast().isEmpty() ? lines.size() - 1 : lines.size(), grants);
         return join(lines);
+    }
+
+    private static String withNetworks(Entry pool, List<String> further) {
+        return withPlaces(pool, Stream.concat(placesIn(pool).stream(), further.stream()).toList());
+    }
+
+    /** A content of {@code user.cfg} without the entries of some objects. */
+    public static Optional<byte[]> withoutEntriesOf(Set<ObjectKey> owners, Optional<byte[]> users) {
+        return users.map(content ->
+                join(
+                        linesOf(content).stream()
+                                .flatMap(line -> lineWithout(owners, line).stream())
+                                .toList()));
+    }
+
+    private static Optional<String> lineWithout(Set<ObjectKey> owners, String line) {
+        Optional<Entry> entry = UserFile.entryIn(line);
+        if (entry.isEmpty()) {
+            return Optional.of(line);
+        }
+        List<String> rest = placesIn(entry.get()).stream().filter(it -> !isOf(owners, it)).toList();
+        return entry.filter(it -> it.type() != EntryType.ACL || !rest.isEmpty())
+                .map(it -> withPlaces(it, rest));
     }
 
     private static boolean isOf(Set<ObjectKey> owners, String place) {

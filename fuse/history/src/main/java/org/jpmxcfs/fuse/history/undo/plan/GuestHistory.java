@@ -24,8 +24,8 @@ import org.jpmxcfs.materializer.views.GuestPath;
 public interface GuestHistory {
 
     /**
-     * It is opened only if a guest or an SSH key is to be overwritten. The caller does not close
-     * it.
+     * It is opened only if a guest, an SSH key or an object of SDN is to be restored. The caller
+     * does not close it.
      */
     HistoryView view() throws IOException;
 

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.undo.plan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -12,6 +13,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
 import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.UndoNote;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
@@ -21,6 +23,7 @@ import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SdnAccess;
 import org.jpmxcfs.fuse.proxmox.objects.SdnObjects;
 import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
@@ -29,6 +32,7 @@ import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -51,6 +55,7 @@ final class PastPlanner {
     private static final Set<String> OF_CLUSTER =
             Set.of(CorosyncConf.PATH, TreePaths.OWN + "/ca.crt", TreePaths.OWN + "/ca.key");
 
+    private final OpenPast past;
     private final PastState then;
     private final Subject subject;
     private final RestorationTarget target;
@@ -70,6 +75,7 @@ final class PastPlanner {
             boolean isExact,
             GuestHistory history)
             throws IOException {
+        this.past = past;
         this.then = then;
         this.subject = subject;
         this.target = target;
@@ -125,12 +131,36 @@ final class PastPlanner {
                             planned, SdnObjects.of(then::content), SdnObjects.of(out::planned));
         } else if (!restoresUsers
                 && out.all().stream().map(Action::path).anyMatch(SdnObjects::areDefinedIn)) {
-            users = SdnAccess.following(now::readIfFile, then::content, out::planned, Set.of());
+            users = withDroppedEntries(planned);
         }
         if (!Versions.isSame(users, planned)) {
             out.revise(UserFile.PATH, users);
             out.note(SdnAccess.FOLLOW_NOTE);
         }
+    }
+
+    /** The present user.cfg for the planned SDN, with what applies have dropped from it. */
+    private Optional<byte[]> withDroppedEntries(Optional<byte[]> present) throws IOException {
+        SdnObjects before = SdnObjects.of(now::readIfFile);
+        SdnObjects after = SdnObjects.of(out::planned);
+        Optional<byte[]> users = SdnAccess.moved(present, before, after);
+        Set<ObjectKey> returning = new HashSet<>(after.without(before).keys());
+        if (returning.isEmpty()) {
+            return users;
+        }
+        for (Change save : history.view().savesWithCleanups(then.index())) {
+            // The first apply counts: a later one has deleted another object of that name.
+            Set<ObjectKey> deleted = new HashSet<>();
+            save.cleanups().forEach(cleanup -> cleanup.missing().ifPresent(deleted::add));
+            deleted.retainAll(returning);
+            if (returning.removeAll(deleted)) {
+                try (PastState last =
+                        past.at(save.head().firstIndex() - 1, ProgressListener.NONE)) {
+                    users = SdnAccess.withEntriesOf(deleted, users, last::content, after);
+                }
+            }
+        }
+        return users;
     }
 
     private void addPath(String path) throws IOException {
@@ -262,12 +292,12 @@ final class PastPlanner {
      * Whether a file that is not named stays, because Proxmox has a newer state in it, or would act
      * on one that is of no use. It is listed as kept, unless the history hides it too.
      */
-    private boolean staysAsState(String path, Optional<byte[]> past) throws IOException {
+    private boolean staysAsState(String path, Optional<byte[]> earlier) throws IOException {
         Optional<byte[]> present = now.readIfFile(path);
         if (present.isEmpty() || BackgroundPaths.isOfServices(path)) {
             return present.isPresent() || BackgroundPaths.isEphemeral(path);
         }
-        if (Versions.isSame(present, past)
+        if (Versions.isSame(present, earlier)
                 || !states.isState(path, then.index())
                 || (path.equals(Irreplaceable.AUTHORIZED_KEYS)
                         && history.hasOnlyEditsByHand(path, then.index()))) {
@@ -276,7 +306,7 @@ final class PastPlanner {
         if (path.equals(SdnObjects.APPLIED)) {
             out.keep(path, "it is the applied configuration of SDN, which the next apply replaces");
         } else {
-            out.keep(path, "it is runtime state that Proxmox maintains", past.isEmpty());
+            out.keep(path, "it is runtime state that Proxmox maintains", earlier.isEmpty());
         }
         return true;
     }
