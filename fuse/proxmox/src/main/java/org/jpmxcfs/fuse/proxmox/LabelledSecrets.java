@@ -1,8 +1,9 @@
 package org.jpmxcfs.fuse.proxmox;
 
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.SecretSettings.Place;
@@ -86,14 +87,26 @@ final class LabelledSecrets {
     /** Stands for no value: a dash in a cell, a rule, or the end of a prompt in a script. */
     private static final Pattern NO_VALUE = pattern("(?:[=_-]|%0D)*+|n/a|[\"'](?:[\\s;)].*)?");
 
-    /** The fields of {@code user.cfg}, which have any names, and colons between them. */
-    private static final Pattern FIELDS = pattern("(?:acl|group|pool|role|token):\\S*+");
+    /** Begins a line of {@code user.cfg}, where each unescaped colon ends a field. */
+    private static final Pattern FIELDS =
+            Pattern.compile("(?:acl|group|pool|role|token|user):[^\\s:]{1,200}+:");
 
-    private static final Pattern IN_URL = pattern("//[\\w.-]*+$");
-    private static final int HOST_CHARS_MAX = 80;
+    /** What precedes the name of a host in a URL, or that of a storage in a guest's disk. */
+    private static final Pattern BEFORE_NAME =
+            pattern(
+                    "(?://|(?:^| -)(?:(?:efidisk|ide|mp|sata|scsi|tpmstate|unused|virtio)\\d++|rootfs)",
+                    ":? (?:file=|volume=)?)[\\w.-]*+$");
 
-    /** The columns of the present table whose headers are labels. */
-    private final BitSet secretColumns = new BitSet();
+    private static final int NAME_CHARS_MAX = 80;
+
+    /** The beginning of a volume's name, which follows its storage and a colon. */
+    private static final Pattern VOLUME =
+            Pattern.compile(
+                    "(?:\\d++/)?(?:vm|base|subvol|basevol)-\\d++-|[\\d.]++scsi-"
+                            + "|(?:backup|import|iso|snippets|vztmpl)/");
+
+    /** The headers of the present table that are labels, by their columns. */
+    private final Map<Integer, String> secretColumns = new HashMap<>();
 
     private boolean isInTable;
 
@@ -113,10 +126,8 @@ final class LabelledSecrets {
         if (emphasized.matches()) {
             add("label", line, emphasized.start("secret"), emphasized.end("secret"), places);
         }
-        Matcher fields = FIELDS.matcher(line);
-        int fieldsEnd = fields.lookingAt() ? fields.end() : 0;
         for (Matcher label = IN_LINE.matcher(line); label.find(); ) {
-            if (isLabel(label, line, fieldsEnd)) {
+            if (isLabel(label, line)) {
                 add("label", line, label.end(), line.length(), places);
                 return;
             }
@@ -124,26 +135,28 @@ final class LabelledSecrets {
     }
 
     /** A plain {@code name: value} or {@code name=value} is an option, which may end earlier. */
-    private static boolean isLabel(Matcher label, String line, int fieldsEnd) {
+    private static boolean isLabel(Matcher label, String line) {
         String separator = label.group("separator");
         String before = label.group("before");
-        if (separator.equals("=")) {
+        if (separator.equals(":") && FIELDS.matcher(line).lookingAt()) {
+            return false;
+        } else if (separator.equals("=")) {
             return !before.isBlank() || !label.group("after").isEmpty();
         } else if (separator.startsWith("<") || !before.isEmpty()) {
             return true;
         } else if (line.startsWith(" ", label.end("separator"))) {
             return false;
         }
-        int host = Math.max(0, label.start() - HOST_CHARS_MAX);
-        if (IN_URL.matcher(line).region(host, label.start()).find()) {
+        int name = Math.max(0, label.start() - NAME_CHARS_MAX);
+        if (BEFORE_NAME.matcher(line).region(name, label.start()).find()) {
             return false;
         }
         // An unescaped colon also follows the name of a storage, which may well be "secret".
         return !separator.equals(":")
-                || (label.start() >= fieldsEnd
-                        && (label.group("password") != null
-                                || !label.group("after").isEmpty()
-                                || line.startsWith("*", label.end())));
+                || !label.group("after").isEmpty()
+                || line.startsWith("*", label.end())
+                || (label.group("password") != null
+                        && !VOLUME.matcher(line).region(label.end(), line.length()).lookingAt());
     }
 
     /**
@@ -193,12 +206,13 @@ final class LabelledSecrets {
         int start = line.startsWith("#") ? 1 : 0;
         for (int column = 0; column < ends.size(); column++) {
             int end = ends.get(column);
-            if (isAfterLabel || (isInTable && secretColumns.get(column))) {
-                add("column " + column, line, start, end, places);
+            String header = isInTable ? secretColumns.get(column) : null;
+            if (isAfterLabel || header != null) {
+                add(header == null ? "column " + column : header, line, start, end, places);
                 isAfterLabel = false;
             } else if (label.region(start, end).matches()) {
                 if (isHeader) {
-                    secretColumns.set(column);
+                    secretColumns.put(column, "below " + line.substring(start, end).strip());
                 }
                 // A table of names and values may have its first pair as the header.
                 isAfterLabel =
@@ -211,7 +225,8 @@ final class LabelledSecrets {
     }
 
     private static void add(String name, String line, int from, int limit, List<Place> places) {
-        int end = SecretSettings.withoutBlanks(line, from, limit);
+        int colon = FIELDS.matcher(line).lookingAt() ? line.indexOf(':', from, limit) : -1;
+        int end = SecretSettings.withoutBlanks(line, from, colon < 0 ? limit : colon);
         int start = from;
         while (start < end && line.charAt(start) <= ' ') {
             start++;

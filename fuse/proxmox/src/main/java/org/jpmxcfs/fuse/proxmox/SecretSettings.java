@@ -42,20 +42,34 @@ public final class SecretSettings {
                             + "|^.*(?:file|path)$");
 
     /**
-     * An inner part of a dotted name that is no secret word itself. It names an object, as in
-     * {@code traefik.http.routers.keycloak.rule}.
+     * The name of an object inside a dotted name, as in {@code traefik.http.routers.keycloak.rule},
+     * if each secret word in it only begins a longer word.
      */
     private static final Pattern OBJECT_IN_NAME =
             Pattern.compile(
-                    "(?<![^.])[^.]++(?<!(?:passw(?:or)?d|%s)s?)\\."
-                            .formatted(String.join("|", SECRET_WORDS)));
+                    "(?<=(?<![^.])(?:routers|services|middlewares)\\.)"
+                            + "(?![^.]*?(?i:passw|passphrase|(?:%s)s?+(?!(?-i:[a-z]))))[^.]++(?=\\.)"
+                                    .formatted(String.join("|", SECRET_WORDS)));
 
-    /** The settings of a route map. Their option "key" says what is matched or set. */
+    /** The settings of a route map. */
     private static final Pattern OF_ROUTE_MAP = Pattern.compile("match|set|exit-action");
 
-    /** Their values as strings of JSON, in the running configuration of SDN. */
+    /** Their option that says what is matched or set. Any other value may be a secret. */
+    private static final String ROUTE_MAP_KEY =
+            "key=(?:ip6?-(?:address|next-hop)-prefix-list"
+                    + "|ip6?-next-hop(?:-address|-peer-address|-prefer-global|-unchanged)?"
+                    + "|local-preference|metric|peer|route-type|src|tag|vni|weight"
+                    + "|continue|on-match-goto|on-match-next)";
+
+    private static final Pattern ROUTE_MAP_OPTION =
+            Pattern.compile(ROUTE_MAP_KEY + "(?:,value=|\\s*+$)");
+
+    /** The same as a string of JSON, in the running configuration of SDN. */
     private static final Pattern ROUTE_MAP_STRING =
-            Pattern.compile("\"key=[a-z][a-z6-]*+(?:,value=|\")");
+            Pattern.compile(
+                    "(?<=(?:^|[\\[,:])\\s{0,40}\")"
+                            + ROUTE_MAP_KEY
+                            + "(?:,value=|\"\\s*+(?:[,\\]}]|$))");
 
     private static final Pattern FLAG = Pattern.compile("0|1|on|off|yes|no|true|false");
 
@@ -376,13 +390,15 @@ public final class SecretSettings {
     }
 
     private boolean isOfRouteMap(String setting, String line, Matcher option) {
-        return !isWide
-                && option.group().equals("key=")
-                && (OF_ROUTE_MAP.matcher(setting).matches()
-                        || ROUTE_MAP_STRING
-                                .matcher(line)
-                                .region(Math.max(0, option.start() - 1), line.length())
-                                .lookingAt());
+        if (isWide || !option.group().equals("key=")) {
+            return false;
+        }
+        return (OF_ROUTE_MAP.matcher(setting).matches() ? ROUTE_MAP_OPTION : ROUTE_MAP_STRING)
+                .matcher(line)
+                .region(option.start(), line.length())
+                .useTransparentBounds(true)
+                .useAnchoringBounds(false)
+                .lookingAt();
     }
 
     private static Place optionValue(String name, String line, int start) {
@@ -407,8 +423,8 @@ public final class SecretSettings {
         if (!hasSecretWord(name)) {
             return false;
         }
-        String words = EXCEPTION.matcher(name.toLowerCase(Locale.ROOT)).replaceAll(" ");
-        return hasSecretWord(isWide ? words : OBJECT_IN_NAME.matcher(words).replaceAll(""))
+        String words = isWide ? name : OBJECT_IN_NAME.matcher(name).replaceAll("");
+        return hasSecretWord(EXCEPTION.matcher(words.toLowerCase(Locale.ROOT)).replaceAll(" "))
                 && KnownSettings.ofAnyKind(name).map(SettingRow::hasSecret).orElse(true);
     }
 

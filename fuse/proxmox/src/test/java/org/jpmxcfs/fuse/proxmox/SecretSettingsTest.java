@@ -51,6 +51,17 @@ class SecretSettingsTest {
                 "\tset password=SECRET",
                 "\toptions key=SECRET",
                 "db.password.prod=SECRET",
+                "#Password-10.0.0.5%3A SECRET",
+                "password_nas.example.com=SECRET",
+                "Passwort.db: SECRET",
+                "passphrase.backup=SECRET",
+                "api_token_prod.value=SECRET",
+                "psk_wlan2.4: SECRET",
+                "keycloak.admin=SECRET",
+                "services.api_token_prod.value=SECRET",
+                "services.dbSecretProd.value=SECRET",
+                "\tset key=SECRET",
+                "\tset key=SECRET,value=7",
                 "shop.api_keys.first = SECRET",
                 "\tserver https://anna:SECRET@example.org/api",
                 "args: -spice port=1,password=SECRET -object secret,id=a,data=SECRET,format=raw",
@@ -90,6 +101,12 @@ class SecretSettingsTest {
                 "\tpassword_file /root/nas",
                 "\tkeyring /etc/pve/priv/ceph/pool.keyring",
                 "\tset key=weight,value=7",
+                "traefik.http.services.passbolt.loadbalancer.server.port=80",
+                "pool:vault:Secrets for the shop:100::",
+                "pool:idm:Self service password:100,101:local:",
+                "scsi0: nas-password:vm-100-disk-0,size=8G",
+                "hookscript: nas-password:snippets/hook.sh",
+                "update VM 100: -scsi1 nas-password:32",
                 "\tmatch value=7,key=tag",
                 "\texit-action key=on-match-next",
                 "{\"set\":[\"key=weight,value=7\",\"key=ip6-next-hop-prefer-global\"]}",
@@ -140,6 +157,21 @@ class SecretSettingsTest {
             assertEquals(masked, SecretSettings.masked("anna:" + hash + ":\n"));
         }
         assertTrue(SecretSettings.hasSecret(masked));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\tset key=tagged", "curl -d \"key=tagged\"", "[\"key=tagged\"]"})
+    void shouldMaskAKeyThatNoRouteMapHas(String line) {
+        assertFalse(SecretSettings.masked(line).contains("tag"));
+    }
+
+    @Test
+    void shouldMaskALabelledSecretAndNotTheMembersOrVolumeBesideIt() {
+        assertEquals(
+                "pool:a:<b>Password%3A</b> **********:100::",
+                SecretSettings.masked("pool:a:<b>Password%3A</b> a b:100::"));
+        assertFalse(SecretSettings.isSecret("scsi0", "nas-password:vm-100-disk-0"));
+        assertTrue(SecretSettings.isSecret("comment", "nas-password:vm"));
     }
 
     @Test

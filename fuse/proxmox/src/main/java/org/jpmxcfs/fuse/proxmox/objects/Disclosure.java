@@ -51,8 +51,7 @@ public enum Disclosure {
      * are not quoted, so one that is not harmless hides all that follows.
      */
     public String ofRequest(String request) {
-        // Any part of it may be QEMU's arguments, which have the most secrets.
-        String masked = SecretSettings.maskedValue("args", withoutSecretNotes(request));
+        String masked = maskedOptions(withoutSecretNotes(request));
         Matcher parameter = PARAMETER.matcher(masked);
         while (this == HARMLESS && parameter.find()) {
             String name = parameter.group(1);
@@ -65,17 +64,36 @@ public enum Disclosure {
         return masked;
     }
 
-    /** Notes with a secret are hidden as a whole, because their lines are joined in a request. */
+    /** Any part of a request may be QEMU's arguments, which have the most secrets. */
+    private static String maskedOptions(String request) {
+        return SecretSettings.maskedValue("args", request);
+    }
+
+    /**
+     * Notes with a secret are hidden as a whole, because their lines are joined in a request. So is
+     * all that follows them, because nothing marks their end.
+     */
     private static String withoutSecretNotes(String request) {
         int parameter = request.indexOf(NOTES);
         if (parameter < 0) {
             return request;
         }
         int start = parameter + NOTES.length();
-        String notes = LINE_END.matcher(request.substring(start)).replaceAll("\n");
-        return SecretSettings.isSecret(ConfigObject.DESCRIPTION, notes)
-                ? request.substring(0, start) + SecretSettings.MASK
-                : request;
+        String head = request.substring(0, start);
+        String rest = LINE_END.matcher(request.substring(start)).replaceAll("\n");
+        Matcher next = PARAMETER.matcher(rest);
+        String notes =
+                next.find(rest.lastIndexOf('\n') + 1) ? rest.substring(0, next.start()) : rest;
+        if (SecretSettings.isSecret(ConfigObject.DESCRIPTION, notes)) {
+            return head + SecretSettings.MASK;
+        }
+        // What looks like further parameters may belong to the notes, so both readings must agree.
+        String masked = SecretSettings.maskedValue(ConfigObject.DESCRIPTION, rest);
+        return masked.equals(rest)
+                        || maskedOptions(head + masked.replace("\n", "#010"))
+                                .equals(maskedOptions(request.replace("#013#010", "#010")))
+                ? request
+                : head + SecretSettings.MASK;
     }
 
     /** The text of a line of the cluster log, which may be a request. */

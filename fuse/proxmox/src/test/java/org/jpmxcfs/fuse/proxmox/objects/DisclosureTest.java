@@ -52,6 +52,11 @@ class DisclosureTest {
                     -cores 4 -description a -name b         | -cores 4 -description a -name b       | -cores 4 -description *
                     -agent  -args -name a                   | -agent  -args -name a                 | -agent  -args *
                     -args -object secret,data=a -cores 4    | -args -object secret,data=* -cores 4  | -args *
+                    -description a -cipassword b -memory 9  | -description a -cipassword * -memory 9 | -description *
+                    -description a#010b -cipassword c -x 9  | -description a#010b -cipassword * -x 9 | -description *
+                    -description __Password__ a -name b     | -description *                        | -description *
+                    -description a -b the password `c` -d e | -description a -b the password `*` -d e | -description *
+                    -description a -b c#010## Password#010d | -description *                        | -description *
                     -description password: a                | -description *                        | -description *
                     """)
     void shouldHideTheValuesInARequest(String parameters, String onTheNode, String harmless) {
