@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.history.git;
 
-import static java.util.function.Predicate.not;
-import static java.util.stream.Collectors.groupingBy;
+import static java.util.Comparator.comparingInt;
 import static org.jpmxcfs.fuse.proxmox.SecretSettings.MASK;
 
 import java.util.ArrayList;
@@ -12,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.history.git.SecretPairing.Secret;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.SecretSettings.Place;
 import org.jpmxcfs.fuse.proxmox.SecretSettings.ScannedLine;
@@ -29,24 +28,6 @@ public final class MaskedSecrets {
     /** A mask that is no part of a longer row of stars. */
     private static final Pattern SINGLE_MASK =
             Pattern.compile("(?<!\\*)" + Pattern.quote(MASK) + "(?!\\*)");
-
-    /**
-     * A secret or a mask in a file. Lines can be huge and have many secrets, so they are interned,
-     * and never copied into a key.
-     *
-     * @param name with those of its sections
-     * @param maskedLine the line that has it
-     * @param offset its index in the file
-     */
-    private record Secret(List<String> name, String maskedLine, int offset, String text) {
-        List<Object> withName() {
-            return List.of(name, text);
-        }
-
-        List<Object> inLine() {
-            return List.of(name, maskedLine);
-        }
-    }
 
     private MaskedSecrets() {}
 
@@ -84,8 +65,8 @@ public final class MaskedSecrets {
         int copied = 0;
         for (Secret secret : secretsIn(text)) {
             if (hidden.contains(secret.withName())) {
-                masked.append(text, copied, secret.offset).append(MASK);
-                copied = secret.offset + secret.text.length();
+                masked.append(text, copied, secret.offset()).append(MASK);
+                copied = secret.offset() + secret.text().length();
             }
         }
         return Names.toBytes(masked.append(text, copied, text.length()).toString());
@@ -102,12 +83,9 @@ public final class MaskedSecrets {
             return present;
         }
         String text = withLookalikes(Names.ofBytes(content), Names.ofBytes(present));
-        List<Secret> masks = masksAmong(secretsIn(text));
-        List<Secret> known = secretsIn(Names.ofBytes(present));
-        // Lines that are all there and unedited stay as they are, also if they share a name.
-        Map<Secret, Secret> meant = pairs(masks, known, Secret::inLine, Integer.MAX_VALUE);
-        meant.putAll(pairs(masks, known, Secret::name, 1));
-        return Names.toBytes(withValues(text, masks, meant));
+        Map<Secret, Secret> meant =
+                pairs(SecretSettings.lines(text), SecretSettings.lines(Names.ofBytes(present)));
+        return Names.toBytes(withValues(text, meant));
     }
 
     /** Fills the masks that an older commit has for values that are no secrets. */
@@ -115,52 +93,30 @@ public final class MaskedSecrets {
         if (!text.contains(MASK)) {
             return text;
         }
-        List<Secret> masks = masksAmong(placesIn(SecretSettings.linesWithLookalikes(text)));
-        List<Secret> known =
-                placesIn(SecretSettings.linesWithLookalikes(SecretSettings.masked(present)));
-        Map<Secret, Secret> meant = pairs(masks, known, Secret::inLine, Integer.MAX_VALUE);
-        // The lines of a route map share a name, so an edited one is the one that is left over.
-        Set<Secret> taken = new HashSet<>(meant.values());
-        meant.putAll(
+        Map<Secret, Secret> meant =
                 pairs(
-                        masks.stream().filter(not(meant::containsKey)).toList(),
-                        known.stream().filter(not(taken::contains)).toList(),
-                        Secret::name,
-                        1));
-        meant.values().removeIf(value -> value.text.startsWith(MASK));
-        return withValues(text, masks, meant);
+                        SecretSettings.linesWithLookalikes(text),
+                        SecretSettings.linesWithLookalikes(SecretSettings.masked(present)));
+        meant.values().removeIf(value -> value.text().startsWith(MASK));
+        return withValues(text, meant);
     }
 
-    private static List<Secret> masksAmong(List<Secret> secrets) {
-        return secrets.stream().filter(one -> WHOLE_MASK.matcher(one.text).matches()).toList();
+    private static Map<Secret, Secret> pairs(List<ScannedLine> edited, List<ScannedLine> present) {
+        List<Secret> masks =
+                placesIn(edited).stream()
+                        .filter(one -> WHOLE_MASK.matcher(one.text()).matches())
+                        .toList();
+        return new SecretPairing(edited, present).pairs(masks, placesIn(present));
     }
 
-    private static String withValues(String text, List<Secret> masks, Map<Secret, Secret> meant) {
+    private static String withValues(String text, Map<Secret, Secret> meant) {
         StringBuilder filled = new StringBuilder();
         int copied = 0;
-        for (Secret mask : masks) {
-            if (meant.containsKey(mask)) {
-                filled.append(text, copied, mask.offset).append(meant.get(mask).text);
-                copied = mask.offset + MASK.length();
-            }
+        for (Secret mask : meant.keySet().stream().sorted(comparingInt(Secret::offset)).toList()) {
+            filled.append(text, copied, mask.offset()).append(meant.get(mask).text());
+            copied = mask.offset() + MASK.length();
         }
         return filled.append(text, copied, text.length()).toString();
-    }
-
-    /** Pairs masks and secrets that have the same key, if both sides have equally many. */
-    private static Map<Secret, Secret> pairs(
-            List<Secret> masks, List<Secret> known, Function<Secret, Object> key, int countMax) {
-        Map<Secret, Secret> meant = new HashMap<>();
-        Map<Object, List<Secret>> secrets = known.stream().collect(groupingBy(key));
-        for (List<Secret> group : masks.stream().collect(groupingBy(key)).values()) {
-            List<Secret> same = secrets.getOrDefault(key.apply(group.getFirst()), List.of());
-            if (same.size() == group.size() && same.size() <= countMax) {
-                for (int i = 0; i < same.size(); i++) {
-                    meant.put(group.get(i), same.get(i));
-                }
-            }
-        }
-        return meant;
     }
 
     /**
@@ -199,15 +155,18 @@ public final class MaskedSecrets {
         String bracketed = ""; // a snapshot, or a section of Ceph
         String header = "";
         int offset = 0;
-        for (ScannedLine line : lines) {
+        for (int index = 0; index < lines.size(); index++) {
+            ScannedLine line = lines.get(index);
             String text = line.text();
             boolean isProperty = text.matches("(?s)#?\\s.*");
             if (!line.places().isEmpty()) {
                 String masked = line.masked().intern();
+                Map<String, Integer> counts = new HashMap<>();
                 for (Place place : line.places()) {
                     List<String> name = List.of(bracketed, isProperty ? header : "", place.name());
-                    found.add(
-                            new Secret(name, masked, offset + place.start(), valueAt(place, line)));
+                    int number = counts.merge(place.name(), 1, Integer::sum);
+                    int start = offset + place.start();
+                    found.add(new Secret(name, masked, number, index, start, valueAt(place, line)));
                 }
             } else if (text.startsWith("[")) {
                 bracketed = text.strip().intern();

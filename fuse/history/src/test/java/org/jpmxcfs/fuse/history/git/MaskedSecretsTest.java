@@ -44,6 +44,33 @@ class MaskedSecretsTest {
         assertEquals(Names.ofBytes(content(written)), Names.ofBytes(filled));
     }
 
+    /** A slash stands for a line end of notes, {@code P} for a label, and a star for the mask. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    db/P a/web/P b/end         ; web/P */db/P */end         ; web/P b/db/P a/end
+                    db//P a/web//P b           ; web//P */db//P *           ; web//P b/db//P a
+                    db/root/P a/web/root/P b   ; web/root/P */db/root/P *   ; web/root/P b/db/root/P a
+                    db/P a/web/P b/end         ; new/db/P */web/P */more    ; new/db/P a/web/P b/more
+                    old/P a/P b/end            ; new/P */P */more           ; new/P a/P b/more
+                    db/P a/web/P b/end         ; db2/P */web/P */end        ; db2/P a/web/P b/end
+                    db/P a/web/P b/end         ; web2/P */db/P */end        ; web2/P */db/P */end
+                    db/P a/web/P b/end         ; web2/P */db2/P */end       ; web2/P */db2/P */end
+                    db/P a/x/web/P b/y         ; web/P */x/db/P */y         ; web/P */x/db/P */y
+                    P a/db/P b/web             ; P */web/P */db             ; P */web/P */db
+                    |h|Password|/|--|--|/|db|a|/|web|b| ; |h|Password|/|--|--|/|db2|*|/|web|*|  ; |h|Password|/|--|--|/|db2|a|/|web|b|
+                    |h|Password|/|--|--|/|db|a|/|web|b| ; |h|Password|/|--|--|/|web|*|/|mail|*| ; |h|Password|/|--|--|/|web|b|/|mail|*|
+                    |h|Password|/|--|--|/|db|a|/|web|b| ; |h|Password|/|--|--|/|web2|*|/|db2|*| ; |h|Password|/|--|--|/|web2|*|/|db2|*|
+                    |h|Token|Password|/|--|--|--|/|db|a|b| ; |h|Password|Token|/|--|--|--|/|db|*|*| ; |h|Password|Token|/|--|--|--|/|db|b|a|
+                    """)
+    void shouldPutNoSecretUnderAnotherLabel(String present, String edited, String written) {
+        byte[] filled = MaskedSecrets.filled(notes(edited), notes(present));
+
+        assertEquals(Names.ofBytes(notes(written)), Names.ofBytes(filled));
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -58,6 +85,10 @@ class MaskedSecretsTest {
     void shouldFindAMaskThatMustNotBeWritten(String path, String edited, int line) {
         assertEquals(
                 line, MaskedSecrets.unfilledLine(path, content(edited), content("x: 1")).orElse(0));
+    }
+
+    private static byte[] notes(String text) {
+        return content("#" + text.replace("/", "/#").replace("P ", "__Password%3A__ "));
     }
 
     private static byte[] content(String text) {
