@@ -286,19 +286,21 @@ class MountIT {
     }
 
     @Test
-    void shouldHaveAClusterIdThatNoClientChanges() throws Exception {
-        daemon = runningDaemon();
+    void shouldHaveAClusterIdThatLocalModeCanOnlyRemove() throws Exception {
+        daemon = newDaemon();
+        daemon.start();
         String id = inMount("cat cluster-id");
         assertTrue(id.matches("[a-z2-7]{20}\n"), id);
         assertEquals("440\n", inMount("stat -c %a cluster-id"));
         inMount("touch other");
 
-        for (String change : List.of("tee -a", "truncate -s 0", "touch", "rm -f", "mv -f other")) {
+        for (String change : List.of("tee -a", "truncate -s 0", "touch", "mv -f other")) {
             String refusal = inMount("! " + change + " cluster-id </dev/null 2>&1");
             assertTrue(refusal.contains("Permission denied"), change + ": " + refusal);
         }
 
         assertEquals(id, inMount("cat cluster-id"));
+        inMount("rm cluster-id && test ! -e cluster-id");
     }
 
     private void writeOddFile() {

@@ -87,7 +87,9 @@ class ClusterIT {
             found.add(tree(member));
         }
         assertTrue(found.get(0).containsKey("nodes/node3/qemu-server/103.conf"));
-        assertEquals(21, Files.size(cluster.member(3).path("cluster-id")));
+        Path id = cluster.member(3).path("cluster-id");
+        assertEquals(21, Files.size(id));
+        assertThrows(AccessDeniedException.class, () -> Files.delete(id));
         assertEquals(found.get(0), found.get(1));
         assertEquals(found.get(0), found.get(2));
         // A guest exists once in a cluster.
